@@ -58,8 +58,8 @@ public record Detection(
     }
 
     /**
-     * {@link #DEFAULT}, six times as slow: who falls silent is suspected after 30 to 40 seconds, and nodes that have
-     * nothing to say send a sixth. Their topics exchange digests too: see {@link Mode.Sync#repairEvery}.
+     * {@link #DEFAULT}, six times as slow: a member that falls silent is suspected after 30 to 40 seconds. Use it where
+     * members pause for long. Idle traffic is about that of the default, which probes less often at rest.
      */
     public static Detection patient() {
         return DEFAULT.every(PATIENT_INTERVAL);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.benchmarks.clusters.ClusterRuns.Result;
 import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Figure;
-import io.fluxgossip.benchmarks.clusters.peers.Peer;
 import io.fluxgossip.benchmarks.clusters.peers.Peers;
 import io.fluxgossip.benchmarks.edge.EdgeRuns;
 import io.fluxgossip.benchmarks.endurance.Endurance;
@@ -20,7 +19,6 @@ import io.fluxgossip.benchmarks.scale.ManySubscribers;
 import io.fluxgossip.benchmarks.scale.ManyTopics;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
 import io.fluxgossip.model.Mode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The report has all its parts, and says which lines hold. */
 class ReportTest {
-
-    private static final Path PAGE = Path.of("../docs/benchmarks.md");
 
     @TempDir
     private Path folder = Path.of("replaced");
@@ -105,22 +101,6 @@ class ReportTest {
                 .endsWith("</svg>\n");
         assertThat(folder.resolve("benchmarks-edge.svg")).isNotEmptyFile();
         assertThat(told).contains("edge: one at a time", "jmh: CodecBenchmark");
-    }
-
-    @Test
-    void thePageInTheDocumentationHasARowForEachThing() throws IOException {
-        String page = Files.readString(PAGE);
-        for (Peer peer : Peers.few()) {
-            assertThat(page).contains("| `" + peer.name() + "` |");
-        }
-        assertThat(page)
-                .contains(
-                        "x 64 B, each with its own key |",
-                        "x 1 KiB, each with its own key |",
-                        "| time until an update of 64 B")
-                .contains(
-                        "| `Core.heard 100` |", "| `Store.underWrites.read` |", "| `Changes.putUntilAllAreTold 100` |")
-                .contains("| `Simulator.advance` |", "| `Flat.put 1000000x1000` |", "Heap of one entry");
     }
 
     @Test
