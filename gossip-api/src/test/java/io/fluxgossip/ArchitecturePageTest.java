@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What docs/ARCHITECTURE.md and docs/EXTENDING.md name is there: packages, classes and files. */
+/** What docs/architecture.md and docs/extending.md name is there: packages, classes and files. */
 class ArchitecturePageTest {
 
     private static final Path ROOT = Path.of("..");
-    private static final Path PAGE = ROOT.resolve("docs/ARCHITECTURE.md");
-    private static final Path EXTENDING = ROOT.resolve("docs/EXTENDING.md");
+    private static final Path PAGE = ROOT.resolve("docs/architecture.md");
+    private static final Path EXTENDING = ROOT.resolve("docs/extending.md");
     private static final List<String> MODULES = List.of(
             "gossip-api",
             "simulator",

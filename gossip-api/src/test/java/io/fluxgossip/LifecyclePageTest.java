@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/LIFECYCLE.md says of every call and every state what it means. */
+/** docs/lifecycle.md says of every call and every state what it means. */
 class LifecyclePageTest {
 
     @Test
     void thePageNamesEveryCallAndEveryState() throws IOException {
-        String page = Files.readString(Path.of("../docs/LIFECYCLE.md"));
+        String page = Files.readString(Path.of("../docs/lifecycle.md"));
         Stream<String> calls = Stream.of(GossipNode.class, Topic.class)
                 .flatMap(type -> Arrays.stream(type.getMethods()))
                 .map(Method::getName)

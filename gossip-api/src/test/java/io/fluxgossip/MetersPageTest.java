@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/METERS.md is generated from {@link GossipMeter}; {@code -Dgossip.write=true} writes it. */
+/** The table in docs/meters.md is generated from {@link GossipMeter}; {@code -Dgossip.write=true} writes it. */
 class MetersPageTest {
 
-    private static final Path PAGE = Path.of("../docs/METERS.md");
+    private static final Path PAGE = Path.of("../docs/meters.md");
     private static final String HEAD = "| Meter | Type | Unit | Meaning |\n|---|---|---|---|\n";
 
     /** A comment, and the constant behind it. */

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formulas of docs/ALGORITHM.md, checked after every event at the node that took it. It sees all writes that anyone
+ * The formulas of docs/algorithm.md, checked after every event at the node that took it. It sees all writes that anyone
  * ever made, and the time at which they were made, so it knows what each node should hold.
  */
 final class Invariants implements Observer {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * A rule that can be broken without a test that fails is no rule: each clause of those in docs/ALGORITHM.md is left out
+ * A rule that can be broken without a test that fails is no rule: each clause of those in docs/algorithm.md is left out
  * or turned round once, in {@code sabotages.txt}, and what should notice that does.
  */
 class SabotageTest {

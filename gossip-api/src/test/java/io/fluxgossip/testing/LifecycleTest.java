@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** What docs/LIFECYCLE.md says of single calls; {@link LifecycleStormTest} has them in any order. */
+/** What docs/lifecycle.md says of single calls; {@link LifecycleStormTest} has them in any order. */
 class LifecycleTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

@@ -68,7 +68,7 @@ final class GrowthCommand extends TablesCommand<GrowthCommand.Found> {
         return 0;
     }
 
-    /** {@code docs/convergence.svg} beside {@code docs/CONVERGENCE.md}. */
+    /** {@code docs/convergence.svg} beside {@code docs/convergence.md}. */
     private static Path picture(Path page) {
         String name = page.getFileName().toString();
         String stem = name.contains(".") ? name.substring(0, name.lastIndexOf('.')) : name;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Commands write their tables into a page, and leave the rest of it as it is. */
 class CostsCommandTest {
 
-    private static final Path STRATEGIES = Path.of("../docs/STRATEGIES.md");
+    private static final Path STRATEGIES = Path.of("../docs/strategies.md");
 
     @TempDir
     private Path folder = Path.of("replaced");

@@ -64,7 +64,7 @@ class GrowthTest {
 
     @Test
     void thePageHasEverySizeAndThePictureIsBesideIt() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../docs/CONVERGENCE.md")).stream()
+        assertThat(Files.readAllLines(Path.of("../docs/convergence.md")).stream()
                         .filter(line -> line.matches("\\| [0-9,]+ \\|.*")))
                 .hasSize(9)
                 .last()

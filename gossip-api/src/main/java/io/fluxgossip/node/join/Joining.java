@@ -16,7 +16,7 @@ import reactor.util.Loggers;
 
 /**
  * Determines whether this node belongs to a cluster: it has met a member of one, or the evidence shows that it is the
- * first. docs/LIFECYCLE.md has the rules. Used within the loop.
+ * first. docs/lifecycle.md has the rules. Used within the loop.
  */
 public final class Joining {
 
