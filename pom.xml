@@ -432,7 +432,7 @@
           </configuration>
           <executions>
             <execution>
-              <id>sizes</id>
+              <id>comments</id>
               <phase>validate</phase>
               <goals>
                 <goal>check</goal>

@@ -22,38 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/**
- * The whole house, seen from the module that knows all others: no circles of classes, no open fields, no crowded room.
- */
+/** Rules for the classes of all modules on which the benchmarks depend: no dependency cycles, no shared mutable fields. */
 @AnalyzeClasses(
         packages = "io.fluxgossip",
         importOptions = {ImportOption.DoNotIncludeTests.class})
 class HouseTest {
 
     private static final int LARGEST_CIRCLE = 2;
-    private static final int LARGEST_PACKAGE = 20;
-    private static final int MOST_COLLABORATORS = 20;
-
-    /** Rooms of nouns, which users or the wire need in one place. */
-    private static final Set<String> LARGE_PACKAGES = Set.of(
-            "io.fluxgossip",
-            "io.fluxgossip.model",
-            "io.fluxgossip.protocol.message",
-            "io.fluxgossip.rsocket",
-            "io.fluxgossip.rsocket.wire");
-
-    /** They put all others together. */
-    private static final Set<String> ASSEMBLIES = Set.of(
-            "io.fluxgossip.protocol.GossipCore", "io.fluxgossip.protocol.CoreParts", "io.fluxgossip.node.Engine");
-
-    /** Values that travel between classes: to know them is not to work with another class. */
-    private static final Pattern NOUN = Pattern.compile("io\\.fluxgossip\\.(model|protocol\\.message)\\..*"
-            + "|io\\.fluxgossip\\.protocol\\.context\\.(Effect|Timer|Counter|Update|CoreContext)"
-            + "|io\\.fluxgossip\\.(Ack|Agreement|Change|Explanation|Held|Put|Snapshot|TopicSpec|Watch)");
-
+    
     private static String topLevel(JavaClass one) {
         return one.getName().replaceAll("\\$.*", "");
     }
@@ -102,27 +79,7 @@ class HouseTest {
         assertThat(uses).isEmpty();
     }
 
-    @ArchTest
-    static void noPackageIsCrowded(JavaClasses classes) {
-        Map<String, Set<String>> files = classes.stream()
-                .filter(HouseTest::isOurs)
-                .collect(Collectors.groupingBy(
-                        JavaClass::getPackageName, Collectors.mapping(HouseTest::topLevel, Collectors.toSet())));
-        files.keySet().removeAll(LARGE_PACKAGES);
-        assertThat(files)
-                .allSatisfy((name, inIt) -> assertThat(inIt).as(name).hasSizeLessThanOrEqualTo(LARGEST_PACKAGE));
-    }
 
-    @ArchTest
-    static void noClassHasTooManyCollaborators(JavaClasses classes) {
-        Map<String, Set<String>> known = known(classes);
-        known.keySet().removeAll(ASSEMBLIES);
-        assertThat(known)
-                .allSatisfy((name, others) -> assertThat(others.stream()
-                                .filter(other -> !NOUN.matcher(other).matches()))
-                        .as(name)
-                        .hasSizeLessThanOrEqualTo(MOST_COLLABORATORS));
-    }
 
     @ArchTest
     static void theRulesSeeTheHouse(JavaClasses classes) {

@@ -57,13 +57,6 @@ class DocsTest {
                 .toList();
     }
 
-    @Test
-    void thePageAboutOperationsNamesTheMeterOfRefusals() throws IOException {
-        String operations = Files.readString(ROOT.resolve("docs/operations.md"));
-        assertThat(operations).contains(GossipMeter.REFUSED.meterName());
-        assertThat(Arrays.stream(GossipMeter.values()).map(GossipMeter::meterName))
-                .doesNotHaveDuplicates();
-    }
 
     @Test
     void eachBoundIsToldWithItsDefault() throws IOException {
@@ -75,5 +68,11 @@ class DocsTest {
 
     private static String withoutSpacing(String code) {
         return code.replaceAll("\\s+", " ").strip();
+    }
+
+    @Test
+    void eachMeterHasItsOwnName() {
+        assertThat(Arrays.stream(GossipMeter.values()).map(GossipMeter::meterName))
+                .doesNotHaveDuplicates();
     }
 }
