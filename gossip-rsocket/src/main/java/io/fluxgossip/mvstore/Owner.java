@@ -14,7 +14,7 @@ import org.h2.mvstore.MVStore;
  */
 record Owner(int format, String cluster, String node) {
 
-    /** Of what this version writes. */
+    /** The file format that this version writes. */
     static final int FORMAT = 1;
 
     /** A file that is larger has been used, if only for a moment. */
@@ -31,7 +31,7 @@ record Owner(int format, String cluster, String node) {
     }
 
     /**
-     * Refuses a file that is somebody else's, and marks one that is new.
+     * Refuses a file that belongs to another node, and marks one that is new.
      *
      * @throws IllegalStateException if the file is damaged
      */
@@ -75,9 +75,11 @@ record Owner(int format, String cluster, String node) {
         throw new IllegalStateException("it does not name its node and cluster");
     }
 
+    /** The checksum in the file. The text over which it is taken belongs to format 1 and must not change. */
     private String sum() {
+        String text = "Owner[format=" + format + ", cluster=" + cluster + ", node=" + node + "]";
         CRC32C sum = new CRC32C();
-        sum.update(toString().getBytes(StandardCharsets.UTF_8));
+        sum.update(text.getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(sum.getValue());
     }
 }

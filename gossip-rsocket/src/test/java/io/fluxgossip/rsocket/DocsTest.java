@@ -57,7 +57,6 @@ class DocsTest {
                 .toList();
     }
 
-
     @Test
     void eachBoundIsToldWithItsDefault() throws IOException {
         String page = Files.readString(ROOT.resolve("SECURITY.md"));
