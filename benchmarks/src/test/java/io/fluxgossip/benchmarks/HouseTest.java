@@ -30,7 +30,7 @@ import java.util.TreeSet;
 class HouseTest {
 
     private static final int LARGEST_CIRCLE = 2;
-    
+
     private static String topLevel(JavaClass one) {
         return one.getName().replaceAll("\\$.*", "");
     }
@@ -78,8 +78,6 @@ class HouseTest {
         }
         assertThat(uses).isEmpty();
     }
-
-
 
     @ArchTest
     static void theRulesSeeTheHouse(JavaClasses classes) {

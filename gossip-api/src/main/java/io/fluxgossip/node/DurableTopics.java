@@ -1,9 +1,6 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.TopicSpec;
-import io.fluxgossip.access.Access;
-import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
@@ -13,11 +10,9 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalContents;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.StoredTopics;
-import io.fluxgossip.node.loop.HeapRoom;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,20 +69,6 @@ final class DurableTopics {
                     + loop.id().name() + " has no storage; NodeSpec.storage gives it one");
         }
         return stored.of(config.name());
-    }
-
-    /**
-     * From any thread: the entries of a topic that is about to be opened.
-     *
-     * @param content what the disk has of it; null if it has nothing
-     */
-    Replica replicaOf(TopicSpec<?, ?> spec, @Nullable JournalContent content) {
-        boolean hasEvents = Access.parts(spec, SpecParts.class).isOfEvents();
-        Replica replica = content != null
-                ? content.replica()
-                : hasEvents ? Replica.ofEvents(spec.config(), loop.id()) : Replica.empty(spec.config(), loop.id());
-        replica.limit(HeapRoom.during(loop.timers()));
-        return replica;
     }
 
     /** From any thread: the durable topics that are on the disk and not open. */

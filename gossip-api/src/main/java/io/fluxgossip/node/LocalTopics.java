@@ -20,7 +20,6 @@ import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.Hello;
-import io.fluxgossip.protocol.store.Replica;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -117,8 +116,7 @@ public final class LocalTopics {
     private <K, V> LocalTopic<K, V> create(TopicSpec<K, V> wanted) {
         JournalContent content = durable.contentOf(wanted.config());
         ReadyGate gate = new ReadyGate(loop, wanted.name(), health, () -> readiness.ask(wanted.name()));
-        Replica replica = durable.replicaOf(wanted, content);
-        return parts.topic(wanted, replica, content, gate, durable.whenKept(wanted.config()), leave(wanted.name()));
+        return parts.topic(wanted, content, gate, durable.whenKept(wanted.config()), leave(wanted.name()));
     }
 
     /** Opens the topic in the core before its first write, also when another thread was faster. */

@@ -2,9 +2,12 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
+import io.fluxgossip.node.loop.HeapRoom;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.merging.MergedTopics;
@@ -53,12 +56,13 @@ record TopicParts(
      */
     <K, V> LocalTopic<K, V> topic(
             TopicSpec<K, V> spec,
-            Replica replica,
             @Nullable JournalContent content,
             ReadyGate gate,
             @Nullable Supplier<Mono<Void>> kept,
             Mono<Void> leave) {
         long sinceMillis = loop.now();
+        Replica replica = content == null ? emptyReplica(spec) : content.replica();
+        replica.limit(HeapRoom.during(loop.timers()));
         Telemetry telemetry = settings.telemetry();
         TopicCalls calls = new TopicCalls(loop, core, telemetry, spec.name(), kept);
         WriteReceipts receipts = new WriteReceipts(loop, acknowledgements, members, joining, awaited, spec.name());
@@ -74,6 +78,12 @@ record TopicParts(
                 replica,
                 MergedTopics.begin(spec, replica, loop, settings, members),
                 SpreadTimes.of(loop, receipts, meter -> meters.timer(meter, spec.name())));
+    }
+
+    private Replica emptyReplica(TopicSpec<?, ?> spec) {
+        return Access.parts(spec, SpecParts.class).isOfEvents()
+                ? Replica.ofEvents(spec.config(), loop.id())
+                : Replica.empty(spec.config(), loop.id());
     }
 
     private void logReady(String topic, Replica replica, long sinceMillis) {

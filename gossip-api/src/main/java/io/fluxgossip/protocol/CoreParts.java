@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.exchange.DigestComparison;
 import io.fluxgossip.protocol.exchange.ExchangeAnswers;
 import io.fluxgossip.protocol.exchange.ExchangeSender;
 import io.fluxgossip.protocol.exchange.FetchSources;
+import io.fluxgossip.protocol.exchange.GracefulLeave;
 import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.Receiver;
 import io.fluxgossip.protocol.exchange.Repairs;

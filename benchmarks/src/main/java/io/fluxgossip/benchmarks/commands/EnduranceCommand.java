@@ -28,14 +28,8 @@ final class EnduranceCommand extends TablesCommand<Endurance.Result> {
         return run(quick, Progress.of(command));
     }
 
-    private static Endurance.Result run(boolean quick, Progress progress)
-            throws InterruptedException, ExecutionException {
+    static Endurance.Result run(boolean quick, Progress progress) throws InterruptedException, ExecutionException {
         return new Endurance(quick ? SHORT : TIME, progress).measure();
-    }
-
-    /** Measures, and returns the results as Markdown. */
-    static String table(boolean quick, Progress progress) throws InterruptedException, ExecutionException {
-        return EnduranceTable.of(run(quick, progress));
     }
 
     @Override

@@ -16,24 +16,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class JournalCommand extends TablesCommand<List<JournalCosts.Row>> {
 
-    private static final int ENTRIES = 1_000_000;
-    private static final int FEW = 50_000;
+    static final int ENTRIES = 1_000_000;
+    static final int FEW = 50_000;
 
     @Option(names = "--quick", description = "A twentieth of the entries.")
     private boolean quick;
 
     @Override
     List<JournalCosts.Row> measure(CommandSpec command) throws IOException {
-        return run(quick, Progress.of(command));
-    }
-
-    private static List<JournalCosts.Row> run(boolean quick, Progress progress) throws IOException {
-        return new JournalCosts(quick ? FEW : ENTRIES, progress).measure();
-    }
-
-    /** Measures, and returns the results as Markdown. */
-    static String table(boolean quick, Progress progress) throws IOException {
-        return JournalTable.of(run(quick, progress));
+        return new JournalCosts(quick ? FEW : ENTRIES, Progress.of(command)).measure();
     }
 
     @Override

@@ -6,7 +6,9 @@ import io.fluxgossip.benchmarks.clusters.Course;
 import io.fluxgossip.benchmarks.clusters.Turns;
 import io.fluxgossip.benchmarks.clusters.peers.Peers;
 import io.fluxgossip.benchmarks.edge.EdgeRuns;
+import io.fluxgossip.benchmarks.endurance.Endurance;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
+import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
@@ -65,8 +67,9 @@ final class ReportCommand implements Callable<Integer> {
         ScaleRuns.Result scale = new ScaleRuns(quick, progress).measure();
         List<ClusterRuns.Result> clusters = runs.measure();
         Map<Comparison, Spread> compared = new Turns(runs, progress).measure(Comparison.among(clusters));
-        String endurance = EnduranceCommand.table(quick, progress);
-        String journal = JournalCommand.table(quick, progress);
+        Endurance.Result endurance = EnduranceCommand.run(quick, progress);
+        List<JournalCosts.Row> journal =
+                new JournalCosts(quick ? JournalCommand.FEW : JournalCommand.ENTRIES, progress).measure();
         Report report = new Report(quick, nodes, edge, jmh, scale, endurance, journal, clusters, compared);
         page.write(report.text());
         report.drawBeside(out);

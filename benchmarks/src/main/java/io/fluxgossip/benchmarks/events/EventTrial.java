@@ -16,8 +16,8 @@ public final class EventTrial {
     private static final int PAYLOAD_BYTES = 64;
     private static final int SINGLES = 400;
     private static final int BURST = 100_000;
-    private static final Duration WARM_UP = Duration.ofSeconds(5);
-    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Duration WARM_UP = Duration.ofSeconds(8);
+    private static final Duration LONGEST = Duration.ofSeconds(20);
     private static final Duration FORMATION = Duration.ofSeconds(60);
     private static final long LONGEST_PAUSE_NANOS = 3_000_000;
 

@@ -6,7 +6,9 @@ import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Figure;
 import io.fluxgossip.benchmarks.edge.EdgeRuns;
 import io.fluxgossip.benchmarks.edge.EdgeTrial.Contender;
+import io.fluxgossip.benchmarks.endurance.Endurance;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
+import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
 import java.io.IOException;
@@ -31,8 +33,8 @@ public record Report(
         EdgeRuns.Result edge,
         JmhRuns.Results jmh,
         ScaleRuns.Result scale,
-        String endurance,
-        String journal,
+        Endurance.Result endurance,
+        List<JournalCosts.Row> journal,
         List<Result> clusters,
         Map<Comparison, Spread> compared) {
 
@@ -47,8 +49,8 @@ public record Report(
                 + part("Clusters", clusterText(), "clusters")
                 + part("Cost by number of nodes, topics and keys", picture("growth") + ScaleTables.of(scale), "scale")
                 + part("Single operations", JmhTables.of(jmh), "jmh")
-                + part("Three nodes under constant load", endurance, "endurance")
-                + part("Durable topics", journal, "journal");
+                + part("Three nodes under constant load", EnduranceTable.of(endurance), "endurance")
+                + part("Durable topics", JournalTable.of(journal), "journal");
     }
 
     private String part(String title, String text, String command) {

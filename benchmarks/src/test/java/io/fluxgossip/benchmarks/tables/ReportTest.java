@@ -63,16 +63,7 @@ class ReportTest {
         compared.put(
                 new Comparison(3, Comparison.Respect.ALL_WRITE, cluster.peer(), peer.peer()),
                 new Spread(List.of(Double.NaN)));
-        Report report = new Report(
-                true,
-                List.of(),
-                edge,
-                jmh,
-                SCALE,
-                EnduranceTable.of(ENDURANCE),
-                JournalTable.of(JOURNAL),
-                clusters,
-                compared);
+        Report report = new Report(true, List.of(), edge, jmh, SCALE, ENDURANCE, JOURNAL, clusters, compared);
 
         assertThat(report.text())
                 .contains(

@@ -32,7 +32,7 @@ final class CounterCells implements Cells {
     private final List<Share> shares;
 
     /** Writes for which others account. */
-    private final Dot.Context absorbed;
+    private final Context absorbed;
 
     /**
      * What one writer has counted, as far as its write {@code dot}.
@@ -89,7 +89,7 @@ final class CounterCells implements Cells {
 
     private CounterCells(List<Share> shares) {
         this.shares = shares;
-        this.absorbed = Dot.Context.of(shares.stream()
+        this.absorbed = Context.of(shares.stream()
                 .flatMap(share -> share.absorbed.values().stream())
                 .map(Part::dot));
     }

@@ -22,7 +22,7 @@ final class RegisterCells implements Cells {
     private final List<Sibling> cells;
 
     /** Writes that others have replaced. */
-    private final Dot.Context replaced;
+    private final Context replaced;
 
     private final boolean isShown;
 
@@ -51,7 +51,7 @@ final class RegisterCells implements Cells {
 
     private RegisterCells(List<Sibling> cells) {
         this.cells = cells;
-        this.replaced = Dot.Context.of(cells.stream().flatMap(cell -> cell.context.stream()));
+        this.replaced = Context.of(cells.stream().flatMap(cell -> cell.context.stream()));
         this.isShown = cells.stream().anyMatch(this::counts);
     }
 

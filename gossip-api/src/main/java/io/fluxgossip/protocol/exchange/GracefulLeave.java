@@ -1,11 +1,10 @@
-package io.fluxgossip.protocol;
+package io.fluxgossip.protocol.exchange;
 
-import io.fluxgossip.protocol.exchange.UrgentPulls;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Membership;
 
 /** The part of the protocol for leaving: sends peers what they lack, then informs them that this node has left. */
-record GracefulLeave(Membership membership, ConnectionPool links, UrgentPulls urgent) {
+public record GracefulLeave(Membership membership, ConnectionPool links, UrgentPulls urgent) {
 
     /** Peers are sent all that they lack. This node stays a member until it {@linkplain #goodbye says goodbye}. */
     public void begin() {

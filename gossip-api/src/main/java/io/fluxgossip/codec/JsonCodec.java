@@ -1,0 +1,178 @@
+package io.fluxgossip.codec;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Names;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.function.Function;
+import reactor.util.Logger;
+import reactor.util.Loggers;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+
+/**
+ * JSON through Jackson. A record, so that codecs of one mapper and type are equal.
+ *
+ * @param isStrict whether objects are refused that cannot be read back
+ */
+public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict) implements Codec<T>, UnorderedKeys {
+
+    private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
+
+    /** A mapper for each class. A shared one would keep the classes of applications that have ended. */
+    private static final ClassValue<JsonMapper> STANDARD =
+            cached(type -> JsonMapper.builder().build());
+
+    private static final ClassValue<JsonMapper> STRICT = cached(type -> sorting());
+
+    private static final ClassValue<Checks> CHECKS = cached(type -> new Checks());
+
+    private static <V> ClassValue<V> cached(Function<Class<?>, V> value) {
+        return new ClassValue<>() {
+            @Override
+            protected V computeValue(Class<?> type) {
+                return value.apply(type);
+            }
+        };
+    }
+
+    /** See {@link Codec#json(Class)}. */
+    public static <T> JsonCodec<T> standard(Class<T> type) {
+        return of(STANDARD.get(type), type, false);
+    }
+
+    /** See {@link Codec#strictJson}. */
+    public static <T> JsonCodec<T> strict(Class<T> type) {
+        return of(STRICT.get(type), type, true);
+    }
+
+    private static <T> JsonCodec<T> of(ObjectMapper mapper, Class<T> type, boolean isStrict) {
+        return new JsonCodec<>(mapper, mapper.constructType(type), isStrict);
+    }
+
+    @Override
+    public Bytes encode(T object) {
+        byte[] json = write(object);
+        if (isStrict) {
+            T read = mapper.readValue(json, type);
+            if (!Arrays.equals(json, write(read))) {
+                throw new IllegalArgumentException("it would be read back differently: " + read);
+            }
+        } else {
+            CHECKS.get(type.getRawClass()).check(this, json);
+        }
+        return Bytes.wrap(json);
+    }
+
+    private byte[] write(T object) {
+        return mapper.writerFor(type).writeValueAsBytes(object);
+    }
+
+    @Override
+    public T decode(Bytes bytes) {
+        return mapper.readValue(bytes.toArray(), type);
+    }
+
+    @Override
+    public void warnIfUnordered(Object key) {
+        if (!isStrict) {
+            CHECKS.get(type.getRawClass()).checkKey(this, key);
+        }
+    }
+
+    @Override
+    public String toString() {
+        if (isStrict) {
+            return "strictJson(" + type.toCanonical() + ")";
+        }
+        return mapper == STANDARD.get(type.getRawClass())
+                ? "json(" + type.toCanonical() + ")"
+                : "json(" + type.toCanonical() + ", by mapper " + Integer.toHexString(mapper.hashCode()) + ")";
+    }
+
+    /** Warns once for a type whose objects are written but not found or read again. */
+    private static final class Checks {
+
+        /** The size of the largest object that was read back for a test. */
+        private volatile int largest;
+
+        private volatile boolean isUnreadable;
+        private volatile boolean hasCheckedKey;
+
+        /** Tests the first object, and then each that is twice as large as any before: size is a reason, too. */
+        void check(JsonCodec<?> codec, byte[] json) {
+            if (isUnreadable || json.length <= 2L * largest) {
+                return;
+            }
+            largest = json.length;
+            try {
+                codec.mapper.readValue(json, codec.type);
+            } catch (RuntimeException unreadable) {
+                isUnreadable = true;
+                LOG.warn(
+                        "{} has written a value that it cannot read back: {}. Codec.strictJson refuses such values",
+                        codec,
+                        Names.onOneLine(String.valueOf(unreadable.getMessage())));
+            }
+        }
+
+        void checkKey(JsonCodec<?> codec, Object key) {
+            if (!hasCheckedKey) {
+                hasCheckedKey = true;
+                UnorderedTypes found = new UnorderedTypes();
+                codec.mapper
+                        .rebuild()
+                        .addModule(new SimpleModule().setSerializerModifier(found))
+                        .build()
+                        .writeValueAsBytes(key);
+                found.type()
+                        .ifPresent(type -> LOG.warn(
+                                "keys of {} contain a {}, whose elements have no fixed order: equal keys may not be"
+                                        + " found again. Codec.strictJson sorts them",
+                                codec,
+                                type));
+            }
+        }
+    }
+
+    // The strict mapper
+
+    /** Writes the same bytes for equal objects. */
+    private static JsonMapper sorting() {
+        SortedElements elements = new SortedElements();
+        JsonMapper mapper = JsonMapper.builder()
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .addModule(new SimpleModule().addSerializer(elements))
+                .build();
+        elements.mapper = mapper;
+        return mapper;
+    }
+
+    /** The elements of a set in the order of their JSON. */
+    private static final class SortedElements extends ValueSerializer<Set<?>> {
+
+        private ObjectMapper mapper = JsonMapper.shared();
+
+        @Override
+        public Class<?> handledType() {
+            return Set.class;
+        }
+
+        @Override
+        public void serialize(Set<?> elements, JsonGenerator out, SerializationContext context) {
+            context.writeValue(
+                    out,
+                    elements.stream()
+                            .sorted(Comparator.comparing(mapper::writeValueAsString))
+                            .toList());
+        }
+    }
+}
