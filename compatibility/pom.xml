@@ -11,7 +11,7 @@
 
   <artifactId>compatibility</artifactId>
   <name>Flux Gossip compatibility tests</name>
-  <description>Compares this build with the last release: API, stored data, wire format and command line.</description>
+  <description>Compares this build with the baselines: API, stored data, wire format and command line.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -50,7 +50,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- For the tests of the last release. -->
+    <!-- For the tests of the baselines. -->
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>

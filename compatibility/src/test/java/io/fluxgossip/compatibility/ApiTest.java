@@ -8,18 +8,24 @@ import java.util.NavigableSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that were written against the last release compile and run with this build. */
+/** Programs that were written against a baseline compile and run with this build. */
 class ApiTest {
 
     private static final String INTERFACE = "public interface Topic { void put(); }";
 
     @ParameterizedTest
-    @ValueSource(strings = {"gossip-api", "gossip-rsocket"})
-    void thePublicApiIsCompatibleWithTheLastRelease(String module) throws Exception {
-        Path released = Baseline.file(module + ".jar");
-        Path built = Baseline.today(module);
+    @MethodSource(Baseline.EACH)
+    @NeedsBaselines
+    void thePublicApiIsCompatibleWithEachBaseline(Baseline baseline) throws Exception {
+        assertCompatible(baseline, "gossip-api");
+        assertCompatible(baseline, "gossip-rsocket");
+    }
+
+    private static void assertCompatible(Baseline baseline, String module) throws Exception {
+        Path released = baseline.file(module + ".jar");
+        Path built = Build.jar(module);
         NavigableSet<String> packages = PublishedJar.publicPackages(released);
         packages.addAll(PublishedJar.publicPackages(built));
         assertThat(packages).hasSizeGreaterThan(3);

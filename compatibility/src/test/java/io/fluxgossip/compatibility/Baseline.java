@@ -1,66 +1,59 @@
 package io.fluxgossip.compatibility;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
-/** The jars of the last release, as {@code .ci/baseline} builds them from git history. */
-public final class Baseline {
+/** A commit that counts as released. {@code .ci/baseline} builds its jars from git history. */
+public record Baseline(String commit) {
 
-    /** The root of this checkout. */
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    /** The source of arguments for a test that runs with each baseline. */
+    static final String EACH = "io.fluxgossip.compatibility.Baseline#all";
 
-    /** The command line of this build. */
-    static final Path COMMAND_LINE = ROOT.resolve("gossip-examples/target/gossip.jar");
+    private static final Map<Baseline, Path> BUILT = new ConcurrentHashMap<>();
 
-    private Baseline() {}
-
-    /** A file of the release, such as {@code gossip-api.jar}. Skips the test where there is no git history. */
-    public static Path file(String name) throws IOException, InterruptedException {
-        return Directory.get().resolve(name);
+    /** The baselines in {@code baselines.txt}, oldest first. */
+    public static List<Baseline> all() {
+        return lines("baselines.txt").map(Baseline::new).toList();
     }
 
-    /** The jar that this build has made of a published module. */
-    public static Path today(String module) throws IOException {
-        try (var files = Files.newDirectoryStream(ROOT.resolve(module + "/target"), module + "-*.jar")) {
-            for (Path file : files) {
-                if (!file.toString().endsWith("-sources.jar")
-                        && !file.toString().endsWith("-javadoc.jar")) {
-                    return file;
-                }
-            }
-        }
-        throw new IllegalStateException("no jar in " + module + "/target; 'mvn package' makes it");
+    /** A file of this baseline, such as {@code gossip-api.jar}. The first call builds the baseline. */
+    public Path file(String name) {
+        return BUILT.computeIfAbsent(this, Baseline::build).resolve(name);
     }
 
-    /** Built at the first call, for all tests. */
-    private static final class Directory {
+    /** The names of this baseline's test classes and methods in {@code excluded-tests.txt}. */
+    List<String> excludedTests() {
+        return lines("excluded-tests.txt")
+                .filter(line -> line.startsWith(this + " "))
+                .map(line -> line.substring(line.indexOf(' ') + 1, line.indexOf(": ")))
+                .toList();
+    }
 
-        private static final Object LOCK = new Object();
-        private static String path = "";
-
-        static Path get() throws IOException, InterruptedException {
-            assumeTrue(Files.exists(ROOT.resolve(".git")), "this is not a git checkout, so there is no last release");
-            synchronized (LOCK) {
-                if (path.isEmpty()) {
-                    path = build();
-                }
-                return Path.of(path);
-            }
+    private static Stream<String> lines(String file) {
+        try {
+            return Files.readAllLines(Path.of(file)).stream().filter(line -> !line.isBlank() && !line.startsWith("#"));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
+    }
 
-        private static String build() throws IOException, InterruptedException {
-            Process command = new ProcessBuilder(ROOT.resolve(".ci/baseline").toString())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String printed = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (command.waitFor() != 0) {
-                throw new IllegalStateException(".ci/baseline failed; it has said why");
-            }
-            return printed;
+    private Path build() {
+        Program.Result built =
+                Program.run("", List.of(Build.ROOT.resolve(".ci/baseline").toString(), commit));
+        if (built.exit() != 0) {
+            throw new IllegalStateException(String.join("\n", built.lines()));
         }
+        return Path.of(built.lines().get(built.lines().size() - 1));
+    }
+
+    @Override
+    public String toString() {
+        return commit.substring(0, 7);
     }
 }

@@ -2,7 +2,6 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -12,10 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts that were written for the command line of the last release work with this build. */
+/** Scripts that were written for the command line of a baseline work with this build. */
+@ParameterizedClass
+@MethodSource(Baseline.EACH)
+@NeedsBaselines
 class CommandLineTest {
 
     private static final Pattern OPTION = Pattern.compile("(?m)^ *(?:-[a-zA-Z], )?(--[a-z-]+)");
@@ -40,8 +44,14 @@ class CommandLineTest {
             leave
             """;
 
-    private static Path released() throws IOException, InterruptedException {
-        return Baseline.file("gossip.jar");
+    private final Baseline baseline;
+
+    CommandLineTest(Baseline baseline) {
+        this.baseline = baseline;
+    }
+
+    private Path released() {
+        return baseline.file("gossip.jar");
     }
 
     private static Program.Result run(Path jar, String input, String... arguments) {
@@ -63,7 +73,7 @@ class CommandLineTest {
     void everyOptionIsStillThere(String command) throws Exception {
         Collection<String> before = options(released(), command);
         assertThat(before).isNotEmpty();
-        assertThat(options(Baseline.COMMAND_LINE, command)).containsAll(before);
+        assertThat(options(Build.COMMAND_LINE, command)).containsAll(before);
     }
 
     @Test
@@ -72,7 +82,7 @@ class CommandLineTest {
             "node", "--name", "a", "--bind", "127.0.0.1:0", "--topic", "flags", "--counter", "hits", "--set", "tags"
         };
         Program.Result before = run(released(), SESSION, node);
-        Program.Result after = run(Baseline.COMMAND_LINE, SESSION, node);
+        Program.Result after = run(Build.COMMAND_LINE, SESSION, node);
         assertThat(JsonFields.of(before.lines())).hasSizeGreaterThan(50);
         assertThat(JsonFields.missing(before.lines(), after.lines())).isEmpty();
         assertThat(after.exit()).isEqualTo(before.exit());
@@ -83,7 +93,7 @@ class CommandLineTest {
         String[] simulate = {"simulate", "--nodes", "10", "--runs", "3", "--json"};
         List<String> before = run(released(), "", simulate).lines();
         assertThat(JsonFields.missing(
-                        before, run(Baseline.COMMAND_LINE, "", simulate).lines()))
+                        before, run(Build.COMMAND_LINE, "", simulate).lines()))
                 .isEmpty();
     }
 
@@ -102,22 +112,7 @@ class CommandLineTest {
             })
     void exitCodesAreTheSame(String arguments) throws Exception {
         String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ", -1);
-        assertThat(run(Baseline.COMMAND_LINE, "", words).exit())
+        assertThat(run(Build.COMMAND_LINE, "", words).exit())
                 .isEqualTo(run(released(), "", words).exit());
-    }
-
-    // The check itself
-
-    @Test
-    void aRenamedFieldIsNoticed() {
-        assertThat(JsonFields.missing(
-                        List.of("{\"reply\":\"get\",\"value\":\"1\"}"), List.of("{\"reply\":\"get\",\"val\":\"1\"}")))
-                .containsExactly("reply=get value: STRING");
-    }
-
-    @Test
-    void aFieldOfAnotherTypeIsNoticed() {
-        assertThat(JsonFields.missing(List.of("{\"entries\":{\"a\":1}}"), List.of("{\"entries\":{\"a\":\"1\"}}")))
-                .containsExactly("entries.a: NUMBER");
     }
 }

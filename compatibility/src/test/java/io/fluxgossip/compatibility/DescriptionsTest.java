@@ -18,7 +18,7 @@ class DescriptionsTest {
     @ValueSource(strings = {"gossip-api", "gossip-rsocket"})
     void eachPublicTypeAndMethodIsDescribed(String module) throws IOException {
         Descriptions descriptions = Descriptions.of(
-                Baseline.ROOT.resolve(module + "/src/main/java"), PublishedJar.publicPackages(Baseline.today(module)));
+                Build.ROOT.resolve(module + "/src/main/java"), PublishedJar.publicPackages(Build.jar(module)));
         Path table = Files.createDirectories(Path.of("target/descriptions")).resolve(module + ".md");
         Files.writeString(
                 table, "| Type | First sentence |\n|---|---|\n" + String.join("\n", descriptions.types) + "\n");

@@ -41,7 +41,7 @@ class FirstStepsTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        shell.environment().put("GOSSIP", Baseline.ROOT.toAbsolutePath().toString());
+        shell.environment().put("GOSSIP", Build.ROOT.toAbsolutePath().toString());
         shell.environment()
                 .merge(
                         "PATH",
@@ -62,7 +62,7 @@ class FirstStepsTest {
 
     @Test
     void whatOneProcessWritesTheOtherPrints() throws IOException, InterruptedException {
-        String page = Files.readString(Baseline.ROOT.resolve("docs/getting-started.md"));
+        String page = Files.readString(Build.ROOT.resolve("docs/getting-started.md"));
         Files.writeString(
                 directory.resolve("Flags.java"),
                 found("```java\n(.*?)```", page).get(0));

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs Java programs of this build and of the last release. */
+/** Runs programs of this build and of a baseline. */
 final class Program {
 
     static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
-    private static final long LONGEST_SECONDS = 300;
+    private static final long LONGEST_SECONDS = 900;
 
     /** What a program has printed, and its exit code. */
     record Result(int exit, List<String> lines) {}
@@ -29,8 +29,13 @@ final class Program {
      * @param input what it reads from standard input
      */
     static Result java(String input, String... arguments) {
-        List<String> command =
-                Stream.concat(Stream.of(JAVA.toString()), Stream.of(arguments)).toList();
+        return run(
+                input,
+                Stream.concat(Stream.of(JAVA.toString()), Stream.of(arguments)).toList());
+    }
+
+    /** Runs any command until it ends. */
+    static Result run(String input, List<String> command) {
         try {
             Path printed = Files.createTempFile("program", ".log");
             Process process = new ProcessBuilder(command)

@@ -10,10 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The tests of the last release, as they were compiled then, pass with the library of this build. */
+/** The tests of a baseline, as they were compiled then, pass with the library of this build. */
 class ReleasedTestsTest {
 
     private static final int LEAST_TESTS = 74;
@@ -26,9 +27,9 @@ class ReleasedTestsTest {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** The tests create a codec with a class of the release that was not public. */
-    private static void copyCodecs(Path directory) throws Exception {
-        try (ZipFile jar = new ZipFile(Baseline.file("gossip-api.jar").toFile())) {
+    /** The tests of c2d4ab5 create a codec with a class that was not public. */
+    private static void copyCodecs(Baseline baseline, Path directory) throws Exception {
+        try (ZipFile jar = new ZipFile(baseline.file("gossip-api.jar").toFile())) {
             for (ZipEntry file : Collections.list(jar.entries())) {
                 if (file.getName().startsWith("io/fluxgossip/Codecs")) {
                     Path copy = directory.resolve(file.getName());
@@ -39,18 +40,26 @@ class ReleasedTestsTest {
         }
     }
 
-    @Test
-    void theTestsOfTheLastReleasePassWithThisBuild(@TempDir Path directory) throws Exception {
-        copyCodecs(directory);
-        Path tests = Baseline.file("gossip-api-tests");
+    @ParameterizedTest
+    @MethodSource(Baseline.EACH)
+    @NeedsBaselines
+    void theTestsOfEachBaselinePassWithThisBuild(Baseline baseline, @TempDir Path directory) throws Exception {
+        copyCodecs(baseline, directory);
+        Path tests = baseline.file("gossip-api-tests");
         String classpath = String.join(
                 File.pathSeparator,
                 tests.toString(),
-                Baseline.today("gossip-api").toString(),
+                Build.jar("gossip-api").toString(),
                 directory.toString(),
                 otherClasspath());
-        Program.Result result =
-                Program.java("", "-Xmx1500m", "-cp", classpath, RunReleasedTests.class.getName(), tests.toString());
+        Program.Result result = Program.java(
+                "",
+                "-Xmx1500m",
+                "-cp",
+                classpath,
+                RunReleasedTests.class.getName(),
+                tests.toString(),
+                String.join(",", baseline.excludedTests()));
         String last = result.lines().get(result.lines().size() - 1);
         assertThat(result.exit()).as(String.join("\n", result.lines())).isZero();
         assertThat(Integer.parseInt(last.substring(0, last.indexOf(' ')))).isGreaterThanOrEqualTo(LEAST_TESTS);

@@ -14,9 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of the last release are replaced by those of this build one after the other, and back, while all write. */
+/** Nodes of a baseline are replaced by those of this build one after the other, and back, while all write. */
 class RollingUpgradeTest {
 
     private static final int NODES = 5;
@@ -130,13 +131,15 @@ class RollingUpgradeTest {
     }
 
     /** {@code -Dgossip.upgrades=20} repeats it. */
-    @Test
-    void nothingIsLostWhenNodesAreReplacedOneByOneAndBack() throws Exception {
-        Path released = Baseline.file("gossip.jar");
+    @ParameterizedTest
+    @MethodSource(Baseline.EACH)
+    @NeedsBaselines
+    void nothingIsLostWhenNodesAreReplacedOneByOneAndBack(Baseline baseline) throws Exception {
+        Path released = baseline.file("gossip.jar");
         for (int upgrade = 0; upgrade < Integer.getInteger("gossip.upgrades", 1); upgrade++) {
             startCluster(released);
             for (int i = 0; i < NODES; i++) {
-                replaceBy(Baseline.COMMAND_LINE);
+                replaceBy(Build.COMMAND_LINE);
             }
             for (int i = 0; i < NODES; i++) {
                 replaceBy(released);

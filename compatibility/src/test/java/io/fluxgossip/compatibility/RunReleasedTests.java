@@ -1,5 +1,6 @@
 package io.fluxgossip.compatibility;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -16,30 +19,25 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Runs the tests of the last release that use its {@code SimulatedCluster}, in a JVM whose class path has them, and the
- * library of this build. Argument: the directory of the tests.
+ * Runs the tests of a baseline that use its {@code SimulatedCluster}, in a JVM whose class path has them, and the
+ * library of this build. Arguments: the directory of the tests, and the names of excluded classes and methods,
+ * separated by commas.
  */
 final class RunReleasedTests {
 
     private static final String MARK = "io/fluxgossip/testing/SimulatedCluster";
     private static final int MOST_STACK_LINES = 5;
 
-    /**
-     * Counts the cells of a topic through a class that was not public. The test of this name in this build does the
-     * same with the classes of today.
-     */
-    private static final String OF_THE_IMPLEMENTATION = "whoeverRestartsLeavesNothingBehindAndTheSumIsRightAllTheTime";
-
     private RunReleasedTests() {}
 
     public static void main(String... args) throws IOException {
         Path tests = Path.of(args[0]);
+        List<String> excluded = List.of(args[1].split(",", -1));
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(classes(tests).stream()
                         .map(DiscoverySelectors::selectClass)
                         .toList())
-                .filters((PostDiscoveryFilter) test ->
-                        FilterResult.includedIf(!test.getUniqueId().toString().contains(OF_THE_IMPLEMENTATION)))
+                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(!isAmong(excluded, test)))
                 .build();
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, listener);
@@ -49,12 +47,20 @@ final class RunReleasedTests {
         System.exit(listener.getSummary().getTotalFailureCount() == 0 ? 0 : 1);
     }
 
+    private static boolean isAmong(List<String> names, TestDescriptor test) {
+        if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
+            return false;
+        }
+        String type = method.getJavaClass().getSimpleName();
+        return names.contains(type) || names.contains(type + "." + method.getMethodName());
+    }
+
     private static List<String> classes(Path tests) throws IOException {
         try (Stream<Path> files = Files.walk(tests)) {
             return files.filter(file -> file.toString().endsWith("Test.class") && uses(file))
                     .map(file -> tests.relativize(file).toString())
                     .map(name ->
-                            name.substring(0, name.length() - ".class".length()).replace('/', '.'))
+                            name.substring(0, name.length() - ".class".length()).replace(File.separatorChar, '.'))
                     .sorted()
                     .toList();
         }

@@ -14,7 +14,7 @@ class SignaturesTest {
     @ParameterizedTest
     @ValueSource(strings = {"gossip-api", "gossip-rsocket"})
     void theSignatureFileIsWhatTheJarHas(String module) throws Exception {
-        List<String> built = Signatures.of(Baseline.today(module));
+        List<String> built = Signatures.of(Build.jar(module));
         Path written = Files.createDirectories(Path.of("target/api")).resolve(module + ".txt");
         Files.write(written, built);
         assertThat(Files.readAllLines(Path.of("api", module + ".txt")))

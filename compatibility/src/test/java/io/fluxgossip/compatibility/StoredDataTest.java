@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What earlier versions have stored opens whole. See data/README.md. */
@@ -87,14 +89,44 @@ class StoredDataTest {
         assertThat(read(name)).as("opened again").isEqualTo(written());
     }
 
+    @ParameterizedTest
+    @MethodSource(Baseline.EACH)
+    @NeedsBaselines
+    void whatABaselineStoresDumpsAndRecordsOpensWhole(Baseline baseline) throws IOException {
+        String jar = baseline.file("gossip.jar").toString();
+        Path store = directory.resolve("n1.mv");
+        Path recording = directory.resolve("recording.jsonl");
+        succeed("-cp", jar, DATA.resolve("WriteData.java").toString(), directory.toString());
+        succeed("-jar", jar, "demo", "--once", "--record", recording.toString());
+        String dump = succeed("-jar", jar, "store", "--dump", store.toString()).stream()
+                .filter(line -> line.startsWith("{"))
+                .collect(Collectors.joining("\n"));
+
+        assertThat(List.of(read("n1"), read("n2"))).containsOnly(written());
+        Files.delete(store);
+        assertRestored(dump);
+        assertThat(succeed("-jar", Build.COMMAND_LINE.toString(), "replay", recording.toString()))
+                .isNotEmpty()
+                .hasSameSizeAs(succeed("-jar", jar, "replay", recording.toString()));
+    }
+
+    private static List<String> succeed(String... arguments) {
+        Program.Result result = Program.java("", arguments);
+        assertThat(result.exit()).as(String.join("\n", result.lines())).isZero();
+        return result.lines();
+    }
+
     @Test
     void aDumpIsRestored() throws IOException {
+        assertRestored(Files.readString(DATA.resolve("c2d4ab5/n1.dump.jsonl")));
+    }
+
+    private void assertRestored(String dump) {
         Path file = directory.resolve("n1.mv");
-        String dump = Files.readString(DATA.resolve("c2d4ab5/n1.dump.jsonl"));
         Program.Result restored = Program.java(
                 dump,
                 "-jar",
-                Baseline.COMMAND_LINE.toString(),
+                Build.COMMAND_LINE.toString(),
                 "store",
                 "--restore",
                 "--cluster",
@@ -109,7 +141,7 @@ class StoredDataTest {
         Program.Result replayed = Program.java(
                 "",
                 "-jar",
-                Baseline.COMMAND_LINE.toString(),
+                Build.COMMAND_LINE.toString(),
                 "replay",
                 DATA.resolve("c2d4ab5/recording.jsonl").toString());
         assertThat(replayed.exit()).isZero();

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 
 /**
- * A node that writes all the time, in a JVM of its own with the library of one version. It uses what the last release
+ * A node that writes all the time, in a JVM of its own with the library of one version. It uses what a baseline
  * has. Arguments: name, port, milliseconds between two writes, seeds. Commands come on standard input, one a line.
  */
 final class Worker {

@@ -1,4 +1,4 @@
-/** Tests that compare this build with the last release. */
+/** Tests that compare this build with a baseline. */
 @NullMarked
 package io.fluxgossip.compatibility;
 

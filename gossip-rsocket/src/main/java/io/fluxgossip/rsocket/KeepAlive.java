@@ -16,7 +16,7 @@ import reactor.util.Loggers;
  *
  * <p>RSocket would measure with the system clock, and close healthy connections when the clock is set. So RSocket gets
  * an endless timeout on both sides, and this class uses a monotonic clock. The setup frame still contains the
- * configured time, since nodes of version 0.1.0 use it.
+ * configured time, since nodes of c2d4ab5 use it.
  */
 final class KeepAlive {
 

@@ -130,7 +130,7 @@ class ClusterKeyTest {
                 .hasMessageContaining("at least 16 bytes, this one has 6");
     }
 
-    /** As some editors save a file. Nodes of version 0.1.0 take the mark for a part of the key. */
+    /** As some editors save a file. Nodes of c2d4ab5 take the mark for a part of the key. */
     @Test
     void aByteOrderMarkMakesNoOtherKey() {
         String key = "0123456789abcdef";

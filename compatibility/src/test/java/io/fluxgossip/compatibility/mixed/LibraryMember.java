@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A node of the version whose class loader has loaded this class. It calls only what the last release has, except for
+ * A node of the version whose class loader has loaded this class. It calls only what a baseline has, except for
  * events, which other versions ignore.
  *
  * <p>Time stands still during a call, and a call is done when it returns.

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** A random run of a cluster in which about half of the nodes have the library of the last release. */
+/** A random run of a cluster in which about half of the nodes have the library of a baseline. */
 final class MixedStorm {
 
     /**
@@ -31,7 +31,7 @@ final class MixedStorm {
 
     private final long seed;
     private final SplittableRandom random;
-    private final VersionLoader released;
+    private final List<VersionLoader> baselines;
     private final VersionLoader today;
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final VirtualWire wire;
@@ -55,9 +55,9 @@ final class MixedStorm {
         private final Set<String> all = new HashSet<>();
     }
 
-    MixedStorm(long seed, VersionLoader released, VersionLoader today) {
+    MixedStorm(long seed, List<VersionLoader> baselines, VersionLoader today) {
         this.seed = seed;
-        this.released = released;
+        this.baselines = baselines;
         this.today = today;
         random = new SplittableRandom(seed);
         time.advanceTimeTo(START.plus(Duration.ofHours(seed)));
@@ -95,7 +95,7 @@ final class MixedStorm {
                 .toList();
     }
 
-    /** An event reaches all nodes that know events, also through nodes of the last release. */
+    /** An event reaches all nodes that know events, also through nodes that do not. */
     private void checkEvents(List<String> violations) {
         Set<String> last = new HashSet<>();
         lives.forEach((name, life) -> {
@@ -115,7 +115,8 @@ final class MixedStorm {
     private void start(String name, boolean isReleased) {
         List<String> seeds =
                 lives.keySet().stream().filter(other -> !other.equals(name)).toList();
-        Member member = (isReleased ? released : today).start(name, seeds, wire, time, random.nextLong(), isSync);
+        VersionLoader version = isReleased ? baselines.get(random.nextInt(baselines.size())) : today;
+        Member member = version.start(name, seeds, wire, time, random.nextLong(), isSync);
         lives.put(name, new Life(member, isReleased, lifeNumber++));
     }
 

@@ -17,7 +17,7 @@ import java.util.Map;
  * Uses direct pushes in small clusters, and a tree in larger ones. Pending pushes belong to the connections, so none is
  * lost when the size changes.
  *
- * <p>Nodes of release 0.1.0 use the tree from 17 members on. What they push along it is forwarded along it, also by
+ * <p>Nodes of c2d4ab5 use the tree from 17 members on. What they push along it is forwarded along it, also by
  * nodes that push their own writes directly.
  */
 final class ByClusterSize extends Strategy {

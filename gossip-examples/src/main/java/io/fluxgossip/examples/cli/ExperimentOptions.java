@@ -283,7 +283,7 @@ final class ExperimentOptions {
         });
     }
 
-    /** Further options that have no effect. They are not refused, since version 0.1.0 accepts some of them. */
+    /** Further options that have no effect. They are not refused, since c2d4ab5 accepts some of them. */
     List<String> warnings(Predicate<String> isGiven) {
         Stream<Use> uses = Stream.of(
                 new Use("--timers", isRumor() || hasExchanges(), "a rumor, or exchanges"),

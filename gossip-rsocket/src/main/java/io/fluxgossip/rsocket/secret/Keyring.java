@@ -88,7 +88,7 @@ public final class Keyring {
     }
 
     /**
-     * A peer does not know the key that this node has shown. Nodes of version 0.1.0 take a byte order mark for a part
+     * A peer does not know the key that this node has shown. Nodes of c2d4ab5 take a byte order mark for a part
      * of the key, so the next attempt is made with the other form.
      */
     void refused() {

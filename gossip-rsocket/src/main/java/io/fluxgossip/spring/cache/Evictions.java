@@ -20,7 +20,7 @@ import reactor.util.Loggers;
  *
  * <p>If two instances evict the same entry at the same time, the topic keeps one of the writes. So each value contains
  * the number of the last eviction of every instance, and an instance that misses its own writes it again. Instances of
- * version 0.1.0 write an empty value.
+ * c2d4ab5 write an empty value.
  */
 final class Evictions {
 
