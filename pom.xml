@@ -75,6 +75,17 @@
     <!-- Not 2.5.250, which damages files when it opens them again: github.com/h2database/h2database/issues/4387. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
 
+    <!-- Which tests run, and how: the fast tier. The profiles below change that; see CONTRIBUTING.md. -->
+    <gossip.tier>fast</gossip.tier>
+    <excludedGroups>long</excludedGroups>
+    <!-- Tests with sockets mostly wait. With several forks Maven looks for the tests itself, so .mvn/jvm.config keeps
+      BlockHound out of its JVM. -->
+    <forkCount>3</forkCount>
+    <!-- In a run of a minute, the optimizing compiler and G1 take more time than they save. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m</test.jvm>
+    <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
     <testng-engine.version>1.1.0</testng-engine.version>
@@ -447,7 +458,12 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>${spotless-maven-plugin.version}</version>
           <configuration>
+            <!-- The default asks git, and writes a file of its own into the home directory. -->
+            <lineEndings>UNIX</lineEndings>
             <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
@@ -504,7 +520,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <forkCount>1</forkCount>
+            <systemPropertyVariables>
+              <gossip.tier>${gossip.tier}</gossip.tier>
+            </systemPropertyVariables>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
             <!--
@@ -512,7 +530,7 @@
               stream that Surefire speaks on, hence -PrintWarnings. A -Dgossip.seed=... given to Maven reaches the
               tests by itself.
             -->
-            <argLine>-Xmx1500m -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>-Xmx1500m ${test.jvm} -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid</argLine>
           </configuration>
           <!-- Named, because TestNG (the TCK's) on the class path would make Surefire choose it over JUnit. -->
           <dependencies>
@@ -602,6 +620,73 @@
   </build>
 
   <profiles>
+    <!-- `mvn verify -Plong` adds the long tier. Its tests measure and start processes, so one runs at a time. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <gossip.tier>all</gossip.tier>
+        <excludedGroups/>
+        <forkCount>1</forkCount>
+        <test.jvm/>
+      </properties>
+    </profile>
+
+    <!-- `mvn verify -Plong -DskipFastTier` runs only what `mvn verify` does not. -->
+    <profile>
+      <id>without-fast-tier</id>
+      <activation>
+        <property>
+          <name>skipFastTier</name>
+        </property>
+      </activation>
+      <properties>
+        <gossip.tier>long</gossip.tier>
+        <groups>long | storm</groups>
+      </properties>
+    </profile>
+
+    <!-- A test that is named with `-Dtest=...` runs whatever its tier, with all seeds, and prints to the console. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <gossip.tier>all</gossip.tier>
+        <excludedGroups/>
+        <forkCount>1</forkCount>
+        <test.jvm/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
+
+    <!-- `mvn package -Pquick` builds the jars without tests and linters. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override"/>
+                <showWarnings>false</showWarnings>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <!-- `mvn deploy -Prelease`: see RELEASING.md. -->
     <profile>
       <id>release</id>

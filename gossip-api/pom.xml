@@ -30,7 +30,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- For Codec.json and Codec.cbor only. -->
+    <!-- For Codec.json and Codec.strictJson only. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -140,9 +140,9 @@
   </build>
 
   <profiles>
-    <!-- Tests of the page in a browser, /usr/bin/chromium if -Dgossip.browser names no other; .ci/run turns them on. -->
+    <!-- Tests of the page in a browser, /usr/bin/chromium if -Dgossip.browser names no other. -->
     <profile>
-      <id>browser</id>
+      <id>long</id>
       <dependencies>
         <dependency>
           <groupId>com.microsoft.playwright</groupId>

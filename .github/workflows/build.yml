@@ -6,18 +6,34 @@ on:
   pull_request:
 
 jobs:
-  build:
+  fast-tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B -ntp verify
+
+  both-tiers:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      # With the whole history: the compatibility tests build the last release from it.
+      # With the whole history: the compatibility tests build the baselines from it.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - uses: actions/cache@v4
         with:
           path: ~/.cache/flux-gossip
-          key: ${{ hashFiles('.ci/baseline') }}
+          key: ${{ hashFiles('.ci/baseline', 'compatibility/baselines.txt') }}
       # The consumers run on each of them; the last one builds.
       - uses: actions/setup-java@v4
         with:

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * disks are slow, or full; networks are cut. When all are back they hold the same, no write is lost that was kept, and
  * nothing that somebody saw and deleted is there again.
  */
+@Tag("storm")
 class DurableStormTest {
 
     private static final int SEEDS = 300;

@@ -6,6 +6,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However long parts of a cluster are cut off from each other, they know it, and find each other again. */
@@ -34,6 +35,7 @@ class IsolationTest {
 
     /** The only seed that both parts know is gone for good. */
     @Test
+    @Tag("long")
     void halvesThatHaveForgottenEachOtherFindEachOther() {
         cluster.crash("n1");
         cluster.partition(List.of(List.of("n2", "n3"), List.of("n4", "n5")));

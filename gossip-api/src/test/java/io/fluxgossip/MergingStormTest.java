@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -33,6 +34,7 @@ import reactor.core.publisher.Mono;
  * Nodes write to merging topics while others crash, start again, leave and are cut off, and the cells of those that are
  * gone are tidied up. What is read is compared with the history of all writes: who knew of what when it wrote.
  */
+@Tag("storm")
 class MergingStormTest {
 
     private static final int SEEDS = 100;

@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Rules for the classes of all modules on which the benchmarks depend: no dependency cycles, no shared mutable fields. */
+/**
+ * Rules for the classes of all modules on which the benchmarks depend: no dependency cycles, no shared mutable fields.
+ */
 @AnalyzeClasses(
         packages = "io.fluxgossip",
         importOptions = {ImportOption.DoNotIncludeTests.class})

@@ -12,12 +12,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A reader who copies the program and the commands of docs/getting-started.md has two processes with the same state.
  */
+@Tag("long")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the page with sh")
 class FirstStepsTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -2,6 +2,7 @@ package io.fluxgossip.simulation;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -114,7 +115,7 @@ sealed interface Alarm {
                 Path file = files.filter(path -> path.endsWith(type + ".java"))
                         .findFirst()
                         .orElseThrow(() -> new IllegalStateException("there is no class of tests " + type));
-                return TESTS.relativize(file.resolveSibling(type)).toString().replace('/', '.');
+                return TESTS.relativize(file.resolveSibling(type)).toString().replace(File.separatorChar, '.');
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(unreadable);
             }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -215,6 +216,7 @@ class DetectionTest {
     @ParameterizedTest
     @ValueSource(longs = 1)
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("long")
     void byHeartbeatsAKilledNodeIsFoundToo(long seed) {
         Cluster cluster = Cluster.of(seed, 100, HEARTBEATS);
         cluster.simulation.network().loss(0.1);
@@ -227,6 +229,7 @@ class DetectionTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("long")
     void howeverLongHalfIsLostNobodyFails() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Cluster cluster = Cluster.of(seed, 100, PROBING);
@@ -241,6 +244,7 @@ class DetectionTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("long")
     void aNodeOnLinksThatAreAHundredTimesSlowerMakesNobodyElseFail(long seed) {
         Cluster cluster = Cluster.of(seed, 100, PROBING);
         cluster.simulation.network().slow("n00042", 100);
@@ -252,6 +256,7 @@ class DetectionTest {
     /** SWIM: e / (e - 1) periods, where each node asks any other. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("long")
     void theFirstProbeOfADeadNodeComesAfterAsManyPeriodsAsTheLiteratureSays() {
         int kills = Effort.of(150, 400);
         double sum = 0;
@@ -278,6 +283,7 @@ class DetectionTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 100, 300})
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("long")
     void beyondExchangesNobodySendsMoreThanTwoMessagesAPeriod(int nodes) {
         Cluster cluster = Cluster.of(3, nodes, PROBING);
         cluster.simulation.network().loss(0.1);

@@ -12,10 +12,12 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Anti-entropy: one update, spread by the rounds of async mode alone, against what is computed for such rounds. */
+@Tag("long")
 class EpidemicTest {
 
     private static final int SEEDS = 400;

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -63,6 +64,7 @@ class FormsTest {
     /** So many that digests are told as sketches or by hashes. */
     @ParameterizedTest
     @MethodSource("topics")
+    @Tag("long")
     void manyOriginsThatNotAllKnowEndEverywhere(TopicConfig topic) {
         Simulation simulation = new Simulation(11);
         simulation.network().loss(0.1).latency(Duration.ofMillis(1), Duration.ofMillis(100));

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,7 @@ class LinksTest {
     /** Rounds go over the connections that are there; a new one is opened now and then. */
     @ParameterizedTest
     @ValueSource(ints = {24, 40, 128})
+    @Tag("long")
     void anIdleClusterHardlyOpensConnections(int nodes) {
         simulation.membership(Detection.probing());
         List<SimulatedNode> idle = start(nodes, Mode.sync(), Dissemination.auto());

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
  * <p>So many whole nodes would take an hour. Those that stay are real cores; of the others there is what they write,
  * told to one of the three, and their place in the live view. Time goes on by half an hour, in which many live.
  */
+@Tag("long")
 class LivesTest {
 
     private static final int LIVES = 100_000;

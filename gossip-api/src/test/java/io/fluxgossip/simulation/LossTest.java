@@ -9,12 +9,14 @@ import io.fluxgossip.model.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * 25 nodes, each with four neighbours, links of 100 ms that lose every tenth message, 50 updates a second from random
  * nodes, a round every ten seconds: what is lost is found by gaps and announcements, the last updates too.
  */
+@Tag("long")
 class LossTest {
 
     private static final int NODES = 25;

@@ -15,12 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Joins, leaves, kills, restarts, pauses and partitions at random; then quiet, in which those who are up come to know
  * exactly each other. Of each member a node sees a legal sequence of changes, and lives never go back.
  */
+@Tag("storm")
 class MembershipStormTest {
 
     private static final int SEEDS = 2_000;

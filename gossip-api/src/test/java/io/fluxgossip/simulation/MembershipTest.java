@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** 100 nodes that probe every 300 ms, and keep connections to all. */
@@ -103,6 +104,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("long")
     void whenHalfIsLostNobodyFailsButWhoWasKilled() {
         simulation.advance(Duration.ofSeconds(10));
         simulation.network().loss(0.5);
@@ -115,6 +117,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("long")
     void twoHalvesFindEachOtherAgain() {
         simulation.advance(Duration.ofSeconds(10));
         List<String> half = Names.of(NODES).subList(0, NODES / 2);

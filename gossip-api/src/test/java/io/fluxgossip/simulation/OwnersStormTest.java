@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * is said to hold what it does not. When quiet returns, all show the same: what was written last, without what belongs
  * to lives that are gone; and each writer knows that all hold what it wrote.
  */
+@Tag("storm")
 class OwnersStormTest {
 
     private static final int SEEDS = 1_000;

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -107,6 +108,7 @@ class PushTreeTest {
     }
 
     @Test
+    @Tag("long")
     void withAllSendingAtOnceAnUpdateIsSentLessThanFourTimes() {
         SimulatedNode[] all = startHundred().toArray(SimulatedNode[]::new);
         double sum = 0;
@@ -134,6 +136,7 @@ class PushTreeTest {
 
     /** 25,000 edges: 9,999 in the tree, each of the others announced in both directions. */
     @Test
+    @Tag("long")
     void tenThousandNodesAreReachedByAsManyPayloadsAsThereAreReceivers() {
         simulation.network().latency(Duration.ofMillis(50));
         SimulatedNode sender = start(10_000).get(4_242);

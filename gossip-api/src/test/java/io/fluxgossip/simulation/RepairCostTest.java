@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.message.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -83,6 +84,7 @@ class RepairCostTest {
 
     @ParameterizedTest
     @EnumSource(Reconciliation.class)
+    @Tag("long")
     void oneKeyInAHundredThousandIsRepairedWithFewBytesWhileOthersWrite(Reconciliation reconciliation) {
         List<SimulatedNode> nodes = two(reconciliation, 1);
         writeOn(nodes, Duration.ofSeconds(6));

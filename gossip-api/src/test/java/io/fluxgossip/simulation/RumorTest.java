@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,7 @@ class RumorTest {
      */
     @ParameterizedTest
     @MethodSource("table")
+    @Tag("long")
     void uselessContactsInARowEndARumorAsInThePaper(Row row) {
         List<Figures> runs = runs(
                 Effort.of(50, 200),
@@ -59,6 +61,7 @@ class RumorTest {
     /** With three peers told in each round and no end, the last of n nodes hears in this round. */
     @ParameterizedTest
     @CsvSource({"30, 4.23, 200", "100, 5.64, 100", "1000, 8.17, 10"})
+    @Tag("long")
     void anEpidemicThatNeverStopsReachesTheLastNodeInLogarithmicTime(int nodes, double expected, int seeds) {
         List<Figures> runs =
                 runs(seeds, nodes, Dissemination.rumor(3, INTERVAL, Stop.never()), Run::untilAllAreReached);

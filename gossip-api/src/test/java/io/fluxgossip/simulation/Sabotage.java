@@ -90,7 +90,8 @@ record Sabotage(String name, String place, String clause, String instead, Alarm 
         }
     }
 
-    private String patchedSource() throws IOException {
+    /** @throws IllegalStateException unless the method contains the clause exactly once */
+    String patchedSource() throws IOException {
         String source = Files.readString(file());
         Pattern body = Pattern.compile(
                 "^( +)(?:[\\w@][\\w<>\\[\\]?,. @]* )?" + Pattern.quote(method()) + "\\([^;{}]*\\) \\{\\n(.*?)^\\1}\\n",
@@ -118,7 +119,7 @@ record Sabotage(String name, String place, String clause, String instead, Alarm 
     private Map<String, byte[]> compile() {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (Classes classes = new Classes(compiler.getStandardFileManager(null, null, null))) {
-            JavaFileObject source = new Source(SOURCES.relativize(file()).toString(), patchedSource());
+            JavaFileObject source = new Source(file().getFileName().toString(), patchedSource());
             List<String> options = List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
             if (!compiler.getTask(null, classes, null, options, null, List.of(source))
                     .call()) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ class SabotageTest {
     }
 
     @Test
+    @Tag("long")
     void eachFaultIsNoticed() throws IOException {
         List<Sabotage> unnoticed = sabotages().parallelStream()
                 .filter(sabotage -> !sabotage.alarm().rings(sabotage.broken()))
@@ -35,9 +37,17 @@ class SabotageTest {
     }
 
     @Test
+    @Tag("long")
     void aSoundCoreIsNotTakenForABrokenOne() throws IOException {
         ClassLoader sound = Sabotage.sound();
         assertThat(sabotages().stream().map(Sabotage::alarm).collect(Collectors.toSet()))
                 .noneMatch(alarm -> alarm.rings(sound));
+    }
+
+    @Test
+    void eachSabotageStillMatchesTheSource() throws IOException {
+        assertThat(sabotages())
+                .isNotEmpty()
+                .allSatisfy(sabotage -> assertThat(sabotage.patchedSource()).contains(sabotage.instead()));
     }
 }

@@ -13,20 +13,30 @@ public final class Seeds {
     /** {@code -Dgossip.seed=4711} replays one run, with its trace. */
     private static final @Nullable Long REPLAY = Long.getLong("gossip.seed");
 
-    /** {@code -Dgossip.seeds=20000} explores as many that nobody has seen. */
+    /** {@code -Dgossip.seeds=20000} runs that many new seeds. */
     private static final @Nullable Integer EXPLORE = Integer.getInteger("gossip.seeds");
+
+    /** The tests that Maven runs: {@code fast}, {@code long} or {@code all}. */
+    private static final String TIER = System.getProperty("gossip.tier", "all");
+
+    /** The fast tier runs one in this many seeds of a storm, and the long tier runs the others. */
+    private static final int FAST_SHARE = 20;
 
     private Seeds() {}
 
     /**
-     * Runs all of them, several at a time. A failure names its seed.
+     * Runs the seeds of this tier, several at a time. A failure names its seed. The test needs the tag {@code storm},
+     * with which it runs in both tiers.
      *
-     * @param inBuilds how many there are if none are asked for
-     * @return how many were run
+     * @param inBuilds number of seeds in both tiers together
+     * @return whether at least as many were run as the long tier has, so that rare situations must have occurred
      */
-    public static int each(String storm, int inBuilds, LongConsumer run) {
-        long first = REPLAY != null ? REPLAY : EXPLORE != null ? System.nanoTime() : 1;
-        int count = REPLAY != null ? 1 : EXPLORE != null ? EXPLORE : inBuilds;
+    public static boolean each(String storm, int inBuilds, LongConsumer run) {
+        int fast = Math.max(1, inBuilds / FAST_SHARE);
+        int skipped = TIER.equals("long") ? fast : 0;
+        int inTier = TIER.equals("fast") ? fast : inBuilds - skipped;
+        long first = REPLAY != null ? REPLAY : EXPLORE != null ? System.nanoTime() : 1L + skipped;
+        int count = REPLAY != null ? 1 : EXPLORE != null ? EXPLORE : inTier;
         System.err.println(storm + ": " + count + " seeds from " + first);
         LongStream.range(first, first + count).parallel().forEach(seed -> {
             try {
@@ -35,7 +45,7 @@ public final class Seeds {
                 fail("seed " + seed + " (replay with -Dgossip.seed=" + seed + "): " + failure.getMessage(), failure);
             }
         });
-        return count;
+        return count >= inBuilds - fast;
     }
 
     /** Takes the trace of each run, and prints that of a replay. */

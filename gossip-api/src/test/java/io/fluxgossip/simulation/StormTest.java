@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thousand random runs hold every invariant, and the same seed gives the same run. */
@@ -14,11 +15,13 @@ class StormTest {
     private static final int SEEDS = 1_000;
 
     @Test
+    @Tag("storm")
     void everyInvariantHoldsAfterEveryEventAndAllStoresAreEqualWhenTheFaultsEnd() {
         Seeds.each("storm", SEEDS, new Storm(Seeds.trace())::run);
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameTraceInTwoJvms() throws Exception {
         assertThat(traceInAnotherJvm()).isEqualTo(trace()).isEqualTo(traceInAnotherJvm());
     }

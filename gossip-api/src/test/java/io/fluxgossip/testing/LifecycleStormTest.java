@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every call keeps its promise, whatever state its node is in, and whenever it is cancelled. */
+@Tag("storm")
 class LifecycleStormTest {
 
     private static final int SEEDS = 500;
@@ -20,9 +22,9 @@ class LifecycleStormTest {
     @Test
     void callsKeepTheirPromisesInEveryState() {
         Map<Made, Integer> made = new ConcurrentHashMap<>();
-        int seeds = Seeds.each(
+        boolean ranMany = Seeds.each(
                 "storm of calls", SEEDS, new LifecycleStorm(call -> made.merge(call, 1, Integer::sum), Seeds.trace()));
-        if (seeds >= SEEDS) {
+        if (ranMany) {
             assertThat(kinds().filter(kind -> made.getOrDefault(kind, 0) < LEAST_CALLS))
                     .as("calls that were made fewer than " + LEAST_CALLS + " times")
                     .isEmpty();

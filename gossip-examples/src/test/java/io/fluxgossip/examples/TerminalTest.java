@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class TerminalTest {
                 CacheInvalidation.class,
                 Notifications.class
             })
+    @Tag("long")
     void aProgramThatIsGivenWrongArgumentsSaysInOneLineWhatIsRight(Class<?> program, @TempDir Path directory)
             throws IOException, InterruptedException {
         Path errors = directory.resolve("errors");

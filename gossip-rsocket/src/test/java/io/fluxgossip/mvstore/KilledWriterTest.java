@@ -19,13 +19,14 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Processes are killed again and again while they write: what they had acknowledged is there when they start again. */
+@Tag("long")
 class KilledWriterTest {
 
     private static final int KILLS = Integer.getInteger("gossip.kills", 5);
@@ -189,7 +190,6 @@ class KilledWriterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "gossip.kills", matches = "[0-9]+")
     void onlyTheLastSecondIsLostWhereWritesDoNotWait() throws IOException, InterruptedException {
         killOne(EACH_SECOND, 2_000);
     }
@@ -205,11 +205,9 @@ class KilledWriterTest {
         }
     }
 
-    /** One of three, or all of them: only with {@code -Dgossip.kills=...}, since they take long to start. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @EnabledIfSystemProperty(named = "gossip.kills", matches = "[0-9]+")
-    void norIsItWhenOneOfThreeIsKilledOrAllAre(boolean eachWrite) throws IOException, InterruptedException {
+    void nothingIsLostWhenOneOfThreeIsKilledOrAllAre(boolean eachWrite) throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 3; i++) {
             writers.add(new Writer("web-" + i, eachWrite ? EACH_WRITE : EACH_SECOND));

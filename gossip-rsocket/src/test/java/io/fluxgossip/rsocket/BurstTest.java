@@ -11,9 +11,11 @@ import io.fluxgossip.model.Mode;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A burst costs little memory, and both nodes end equal. */
+@Tag("long")
 class BurstTest {
 
     private static final int PUTS = 1_000_000;

@@ -7,6 +7,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ final class Cluster implements AutoCloseable {
 
     /** One that nobody listens at. */
     static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0)) {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         } catch (IOException none) {
             throw new UncheckedIOException(none);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -41,6 +42,7 @@ import reactor.util.retry.Retry;
  * A burst at one of sixteen real nodes, which it tells all others itself; a longer one with {@code
  * -Dgossip.puts=1000000}.
  */
+@Tag("long")
 class ClusterBurstTest {
 
     private static final int NODES = 16;

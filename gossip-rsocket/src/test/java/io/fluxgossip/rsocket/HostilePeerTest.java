@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * longer with {@code -Dgossip.hostile.seconds=60}. What a bound is good for shows {@code
  * -Dgossip.hostile.without=UNFINISHED_SIZE}.
  */
+@Tag("long")
 class HostilePeerTest {
 
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("gossip.hostile.seconds", 1));

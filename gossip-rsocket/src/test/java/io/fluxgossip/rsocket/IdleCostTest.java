@@ -20,10 +20,12 @@ import io.fluxgossip.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What nodes that hold the same say to each other, in bytes of the wire: the same few, however much they hold. */
+@Tag("long")
 class IdleCostTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);

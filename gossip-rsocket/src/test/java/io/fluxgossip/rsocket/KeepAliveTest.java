@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections that are tested stay, and those that are silent are closed. */
@@ -27,6 +28,7 @@ class KeepAliveTest {
     }
 
     @Test
+    @Tag("long")
     void aTimeoutThatIsTooShortIsLengthened() {
         Duration every = Duration.ofSeconds(3);
         try (Cluster cluster = new Cluster();

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** A node that joins when a million entries are there. */
+@Tag("long")
 class LateJoinTest {
 
     private static final int ENTRIES = 1_000_000;

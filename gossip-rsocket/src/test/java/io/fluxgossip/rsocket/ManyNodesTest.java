@@ -19,11 +19,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Many real nodes, started at once with what is set by default; 128 of them with {@code -Dgossip.nodes=128}. */
+@Tag("long")
 class ManyNodesTest {
 
     private static final int NODES = Integer.getInteger("gossip.nodes", 32);

@@ -18,9 +18,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import reactor.core.Disposable;
 
 /** Eight threads write at once while two real nodes exchange every millisecond. */
+@Tag("long")
 class ManyWritersTest {
 
     private static final int THREADS = 8;

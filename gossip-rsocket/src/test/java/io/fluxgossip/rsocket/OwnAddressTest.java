@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that listens everywhere tells others where they reach it. */
+@Tag("long")
 class OwnAddressTest {
 
     @Test

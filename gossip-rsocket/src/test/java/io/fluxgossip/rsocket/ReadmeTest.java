@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program in the README shows a change, and ends when it is told to. */
+@Tag("long")
 class ReadmeTest {
 
     private static void runUntilItPrints(String change) throws IOException {

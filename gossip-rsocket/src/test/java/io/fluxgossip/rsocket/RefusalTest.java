@@ -78,10 +78,12 @@ class RefusalTest {
                         .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
     }
 
-    private static void assertAlive(GossipNode node) {
-        Topic<String, String> topic = node.topic(SPEC);
-        topic.put("alive", "yes").block(Cluster.LIMIT);
-        assertThat(topic.get("alive")).isEqualTo("yes");
+    /** The node still accepts a connection, and replicates over it. */
+    private void assertAlive(GossipNode node) {
+        node.topic(SPEC).put("alive", "yes").block(Cluster.LIMIT);
+        Topic<String, String> copy = cluster.start("witness", spec -> spec.seeds(Seeds.fixed(node.address())))
+                .topic(SPEC);
+        Cluster.await("the write on a new peer", () -> "yes".equals(copy.get("alive")));
     }
 
     @Test
@@ -235,7 +237,7 @@ class RefusalTest {
                 random.nextBytes(noise);
                 raw.getOutputStream().write(noise);
             } catch (IOException closedByTheNode) {
-                assertThat(closedByTheNode).isNotNull();
+                // The node may close the connection before all is written.
             }
         }
         assertAlive(a);

@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Flux;
 
 /** 16 real nodes that know one seed, restarted one after another while all write. */
 @ExtendWith(NoLeaks.class)
+@Tag("long")
 class RollingRestartTest {
 
     private static final int NODES = 16;

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +155,7 @@ class RollingUpdateTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
+    @Tag("long")
     void nodesThatAreRefusedAreNeverReady(Fault fault) {
         List<GossipNode> old = filled();
         List<GossipNode> refused = new ArrayList<>(start(1, old, fault));

@@ -8,9 +8,11 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A job that starts, writes and leaves has handed over what it wrote when {@code leave()} completes. */
+@Tag("long")
 class ShortLivedNodesTest {
 
     /** {@code -Dgossip.jobs=1000} runs more than a build does. */

@@ -32,7 +32,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +44,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Certificates and keys are replaced while nodes run, and all that anybody notices is a log line. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces symbolic links, as Kubernetes does")
 class TlsRotationTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
@@ -163,6 +167,7 @@ class TlsRotationTest {
     }
 
     @Test
+    @Tag("long")
     void leavesAuthorityAndClusterKeyAreReplacedUnderLoadAndNothingIsLost() {
         IntStream.range(0, NODES).forEach(number -> start("n" + number));
         Cluster.await(
@@ -214,6 +219,7 @@ class TlsRotationTest {
     /** Whichever of the two has new credentials. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("long")
     void aConnectionStaysUntilAnotherIsThere(int rotated) {
         within = Duration.ofSeconds(10);
         start("a");
@@ -227,6 +233,7 @@ class TlsRotationTest {
 
     /** The lower node has just dialled it when the other one has new credentials, so it outranks the next one. */
     @Test
+    @Tag("long")
     void aConnectionThatOutranksTheNextOneIsReplacedLater() {
         within = Duration.ofSeconds(10);
         Member b = start("b");

@@ -10,11 +10,13 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** While limits are being raised, one node takes larger messages than another. */
+@Tag("long")
 class UnequalLimitsTest {
 
     private static final int SMALL = 256 << 10;

@@ -7,10 +7,12 @@ import io.fluxgossip.benchmarks.commands.Main;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster of each peer forms, replicates and is measured. */
+@Tag("long")
 class ClustersTest {
 
     /** This project and the peer that starts soonest; the others take more than some seconds. */

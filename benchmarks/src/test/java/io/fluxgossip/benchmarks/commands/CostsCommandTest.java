@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.benchmarks.simulator.Scenario;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -88,7 +89,9 @@ class CostsCommandTest {
     void aBadArgumentIsOneLineOnStderrAndStatus2(String line, String message) {
         assertThat(execute(line.isEmpty() ? new String[0] : line.split(" ", -1)))
                 .isEqualTo(2);
-        assertThat(err.toString()).startsWith(message).hasLineCount(1);
+        assertThat(err.toString().replace(File.separatorChar, '/'))
+                .startsWith(message)
+                .hasLineCount(1);
         assertThat(out.toString()).isEmpty();
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes at their limit lose nothing; whether they grow takes minutes to see, and is for the command. */
+@Tag("long")
 class EnduranceTest {
 
     @Test

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.xml.sax.InputSource;
 
 /** Rounds until all have an update grow as the formulas say. */
@@ -25,6 +25,7 @@ class GrowthTest {
     private final Growth growth = new Growth(100, new PrintWriter(progress));
 
     @Test
+    @Tag("long")
     void roundsGrowAsTheLogarithm() throws Exception {
         List<Growth.Row> rows = growth.measure();
         assertThat(rows).extracting(Growth.Row::nodes).containsExactly(10, 30, 100);
@@ -43,7 +44,7 @@ class GrowthTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
+    @Tag("long")
     void anIdleNodeTakesSoManyBytes() {
         growth.sayBytesOfAnIdleNode();
         assertThat(progress.toString()).matches("[0-9,]+ bytes for each of 10,000 nodes\\R");

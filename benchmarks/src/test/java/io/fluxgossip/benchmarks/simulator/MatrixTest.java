@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The default form of digest costs little more than the best one. */
 class MatrixTest {
@@ -32,8 +32,8 @@ class MatrixTest {
 
     /** Where sketches and digests matter most; the command does the rest. */
     @Test
-    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
-    void norAmongAThousandOriginsAndAHundredThousandKeys() {
+    @Tag("long")
+    void theDefaultIsNearTheBestAmongAThousandOriginsAndAHundredThousandKeys() {
         List<Cell> cells = Cell.all().stream()
                 .filter(cell -> cell.origins() == 1_000 && cell.keys() == 100_000 && cell.missing() <= 100)
                 .toList();

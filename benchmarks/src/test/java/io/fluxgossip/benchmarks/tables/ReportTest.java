@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class ReportTest {
 
     /** As little as can be, of everything but the clusters, which have a test of their own. */
     @Test
+    @Tag("long")
     void aReportHasARowForEachThingAndAPictureOfSome() throws Exception {
         EdgeRuns.Result edge = new EdgeRuns(EdgeRuns.Size.TINY, told::add).measure();
         JmhRuns.Results jmh =

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class SketchTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandDifferencesTakeOnePointFourEach() {
         double mean = symbolsPerDifference(1_000, 60);
         System.err.printf("sketch: %.3f symbols for each of 1,000 differences%n", mean);

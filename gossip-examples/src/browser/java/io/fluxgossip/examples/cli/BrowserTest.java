@@ -1,6 +1,7 @@
 package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
@@ -13,6 +14,7 @@ import io.fluxgossip.model.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,13 +22,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /**
  * A demo of five nodes, with its page in a real browser.
  *
  * <p>{@code -Dgossip.browser=} names the browser, {@code -Dgossip.pictures=docs} keeps the pictures there.
  */
+@Tag("long")
 abstract class BrowserTest {
 
     static final Duration LIMIT = Duration.ofSeconds(30);
@@ -40,7 +45,8 @@ abstract class BrowserTest {
     final Fleet fleet = new Fleet(UnaryOperator.identity());
     private final Playwright playwright = Playwright.create(
             new Playwright.CreateOptions().setEnv(java.util.Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-    final Browser browser = playwright.chromium()
+    final Browser browser = playwright
+            .chromium()
             .launch(new BrowserType.LaunchOptions()
                     .setExecutablePath(BROWSER)
                     .setArgs(List.of("--disable-background-networking", "--disable-quic")));
@@ -48,6 +54,11 @@ abstract class BrowserTest {
 
     PageServer server;
     Page page;
+
+    @BeforeAll
+    static void needsABrowser() {
+        assumeTrue(Files.isExecutable(BROWSER), "there is no " + BROWSER + "; -Dgossip.browser names another browser");
+    }
 
     @BeforeEach
     void open() {

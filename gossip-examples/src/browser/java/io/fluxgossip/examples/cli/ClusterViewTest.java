@@ -11,9 +11,9 @@ import io.fluxgossip.examples.page.ObservedNetwork;
 import io.fluxgossip.examples.page.PageServer;
 import io.fluxgossip.examples.page.Watch;
 import io.fluxgossip.examples.page.Watched;
+import io.fluxgossip.model.Address;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.fluxgossip.model.Address;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -101,12 +101,15 @@ class ClusterViewTest extends BrowserTest {
             System.err.println("step " + step + ": " + page.textContent("#said") + "\n" + read.get(step - 1));
         }
         assertThat(read.get(0)).contains("All 5 nodes have the same colour: blue");
-        assertThat(read.get(1)).contains("The network is cut: node-1 and node-2 cannot reach node-3, node-4 and node-5");
+        assertThat(read.get(1))
+                .contains("The network is cut: node-1 and node-2 cannot reach node-3, node-4 and node-5");
         assertThat(read.get(2))
                 .contains("orange on node-3, node-4 and node-5; green on node-1 and node-2")
                 .contains("Each side keeps its own value")
                 .contains("cut off from node-1 and node-2");
-        assertThat(read.get(3)).contains("All 5 nodes have the same colour: orange").doesNotContain("cut off");
+        assertThat(read.get(3))
+                .contains("All 5 nodes have the same colour: orange")
+                .doesNotContain("cut off");
         assertThat(page.textContent("#next")).isEqualTo("Begin again");
     }
 
@@ -257,8 +260,7 @@ class ClusterViewTest extends BrowserTest {
 
     /** Without the dots that move for a second. */
     private int elements() {
-        return Integer.parseInt(
-                String.valueOf(page.evaluate("() => document.querySelectorAll(':not(.dot)').length")));
+        return Integer.parseInt(String.valueOf(page.evaluate("() => document.querySelectorAll(':not(.dot)').length")));
     }
 
     /** For the README. */
@@ -291,7 +293,8 @@ class ClusterViewTest extends BrowserTest {
         "390, 844, DARK"
     })
     void everythingHasItsPlace(int width, int height, ColorScheme scheme) throws IOException {
-        page = visit(new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
+        page = visit(
+                new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
         String name = width + "-" + scheme.name().toLowerCase(Locale.ROOT);
         for (int step = 1; step <= 4; step++) {
             goOn(step);

@@ -16,7 +16,8 @@ import javax.imageio.stream.ImageOutputStream;
 /** Joins pictures to an animated GIF that repeats itself. */
 final class MovingPicture implements AutoCloseable {
 
-    private final ImageWriter writer = ImageIO.getImageWritersByFormatName("gif").next();
+    private final ImageWriter writer =
+            ImageIO.getImageWritersByFormatName("gif").next();
     private final ImageOutputStream out;
 
     MovingPicture(Path file) throws IOException {

@@ -27,7 +27,6 @@ import reactor.core.publisher.Flux;
 /** Each button of the page is clicked, and what it did is read off the page and asked of the nodes. */
 class PageInBrowserTest extends BrowserTest {
 
-
     /** Number of colours that the strips of the last four of five nodes have at their right end. */
     private static final String COLOURS_OF_STRIPS = "() => { const strips = document.getElementById('strips');"
             + "const row = (strips.height - 18 * devicePixelRatio) / 5;"
@@ -47,7 +46,6 @@ class PageInBrowserTest extends BrowserTest {
     /** In ten minutes. */
     private static final long MOST_RECORDED_BYTES = 5_000_000;
 
-
     @Test
     void aWriteIsSeenEverywhereAndRemovedEverywhere() {
         page.fill("#write input[name=value]", "<b>bold</b>");
@@ -66,8 +64,9 @@ class PageInBrowserTest extends BrowserTest {
     void theModeIsSwitchedForAll() {
         click("mode", "async");
         awaitText("mode-now", "exchanges digests");
-        flags().forEach(topic ->
-                assertThat(topic.modes().filter(mode -> !mode.pushes()).blockFirst(LIMIT)).isNotNull());
+        flags().forEach(topic -> assertThat(
+                        topic.modes().filter(mode -> !mode.pushes()).blockFirst(LIMIT))
+                .isNotNull());
         click("write", "put");
         awaitText("wave", "on all 5 nodes");
         click("mode", "sync");
@@ -147,7 +146,9 @@ class PageInBrowserTest extends BrowserTest {
         assertThat(first).contains("node-1 gone", "node-5 up", "colour, written by node-1: on all 5 nodes");
         assertThat(moment("0")).isNotEqualTo(first);
         assertThat(moment("max")).isEqualTo(first);
-        assertThat(page.evaluate(COLOURS_OF_STRIPS)).as("of four nodes that agree").isEqualTo(1);
+        assertThat(page.evaluate(COLOURS_OF_STRIPS))
+                .as("of four nodes that agree")
+                .isEqualTo(1);
         page.click("#live");
         click("nodes", "start");
         page.waitForSelector("tr[data-node=node-1] td:nth-child(2):text('up')");

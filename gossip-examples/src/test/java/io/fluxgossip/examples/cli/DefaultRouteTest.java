@@ -11,10 +11,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes on a network that leads nowhere else. Needs network namespaces, so root on Linux. */
+@Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs network namespaces")
 class DefaultRouteTest {
 
     private static final int PORT = 7400;
@@ -26,7 +31,7 @@ class DefaultRouteTest {
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     DefaultRouteTest(@TempDir Path directory) throws IOException {
-        assumeTrue(Namespaces.areThere(), "this user cannot create network namespaces");
+        assumeTrue(Namespaces.areThere(), "needs root and -Dgossip.namespaces=true");
         this.directory = directory;
         network = new Namespaces("shop");
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -115,6 +116,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("long")
     void aNeighbouringVersionIsToldAndAnotherOneIsWrong() {
         try (ScriptedNode next = new ScriptedNode(2, Duration.ZERO);
                 ScriptedNode later = new ScriptedNode(3, Duration.ZERO)) {
@@ -135,6 +137,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("long")
     void largePacketsAreLost() {
         try (ScriptedNode behind = new ScriptedNode(1, Duration.ZERO, 1_300)) {
             assertThat(examine(behind.address(), NOTHING)).isEqualTo(1);
@@ -251,6 +254,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("long")
     void theCommandNodeTakesTheSameOptions() throws Exception {
         List<String> options = new ArrayList<>(new PemFolder(directory, "authority").options("a"));
         options.addAll(key("a key of 24 letters, one"));

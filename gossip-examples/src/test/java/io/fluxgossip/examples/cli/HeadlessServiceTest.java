@@ -12,13 +12,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Pods of a Deployment find each other by the name of a headless Service, which has an address for each, and one of a
  * pod that is gone.
  */
+@Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs network namespaces, or the addresses 127.0.1.x")
 class HeadlessServiceTest {
 
     /** {@code -Dgossip.pods=8 -Dgossip.rollouts=10} for as many as in production. */

@@ -11,11 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** What happens to processes, as the others tell it. */
+@Tag("long")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
 class LifeCycleTest {
 
     private final Path directory;

@@ -3,12 +3,14 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What the challenges of Gossip Glomers measure: 25 nodes, 100 ms between any two, 100 operations a second for 20
  * seconds. Time is virtual, so the figures are the same on every machine.
  */
+@Tag("long")
 class MaelstromFiguresTest {
 
     private static final long SEED = Long.getLong("gossip.seed", 1);

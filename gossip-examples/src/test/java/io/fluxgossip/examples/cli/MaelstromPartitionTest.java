@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ class MaelstromPartitionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--window=40ms", "--dissemination=direct", "--dissemination=auto", "--mode=async"})
+    @Tag("long")
     void whatWasBroadcastDuringPartitionsIsEverywhereSoonAfter(String option) {
         System.out.println("seed " + SEED);
         VirtualMaelstrom cluster = new VirtualMaelstrom(25, Duration.ofMillis(100), option).start();

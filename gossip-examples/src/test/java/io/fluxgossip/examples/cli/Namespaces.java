@@ -34,7 +34,8 @@ final class Namespaces implements PodNetwork {
 
     /** Whether this machine and this user have them. */
     static boolean areThere() throws IOException {
-        if (!"root".equals(System.getProperty("user.name"))
+        if (!Boolean.getBoolean("gossip.namespaces")
+                || !"root".equals(System.getProperty("user.name"))
                 || (Files.exists(FIREWALL) && !Files.readString(FIREWALL).isEmpty())) {
             return false;
         }

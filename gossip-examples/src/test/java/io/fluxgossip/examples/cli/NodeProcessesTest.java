@@ -7,10 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in processes of their own replicate over sockets. */
+@Tag("long")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
 class NodeProcessesTest {
 
     private final Path directory;

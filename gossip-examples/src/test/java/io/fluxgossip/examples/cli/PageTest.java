@@ -28,7 +28,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -252,6 +255,8 @@ class PageTest {
 
     /** Served at all interfaces, and called by an address of this machine. */
     @Test
+    @Tag("long")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the address 127.0.0.2")
     void aPageForAllInterfacesIsFoundAtItsLinkAndAtEachAddress() throws Exception {
         try (PageServer open = DemoCommand.page(FLEET, DemoCommand.watch(FLEET), new Address("0.0.0.0", 0))) {
             URI link = URI.create(open.url());

@@ -27,7 +27,7 @@ interface PodNetwork extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** Network namespaces where root may make them, and loopback addresses elsewhere. */
+    /** Network namespaces for root with {@code -Dgossip.namespaces=true}, and loopback addresses elsewhere. */
     static PodNetwork open(Path directory, String name) throws IOException {
         return Namespaces.areThere() ? new Namespaces(name) : new Loopback(directory.resolve("hosts"), name);
     }

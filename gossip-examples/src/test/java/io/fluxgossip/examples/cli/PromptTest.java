@@ -35,7 +35,7 @@ class PromptTest {
                     .converse(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
             assertThat(flags.keys()).containsExactly("dark-mode");
         }
-        assertThat(out.toString(StandardCharsets.UTF_8))
+        assertThat(out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n"))
                 .contains("> put T K V\n", "\nquit\n", "> {\"reply\":\"put\"", "'fly' is not a command");
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ class SimulateTest {
         "--nodes 100 --timers aligned --interval 1s --stop never --repair off,          5.64, 0.18",
         "--nodes 100 --fanout 1 --stop never --repair off,                              9.76, 0.50"
     })
+    @Tag("long")
     void theLastNodeHearsWhenTheLiteratureSays(String options, double rounds, double tolerance) {
         JsonNode found = json(options + " --runs 100");
         assertThat(found.path("complete").doubleValue()).isEqualTo(1);
@@ -92,6 +94,7 @@ class SimulateTest {
         "--nodes 1000 --runs 8 --loss 0.1 --loss-of exchanges,    17.78, 2.20",
         "--nodes 64 --runs 100 --fanout 3,                         4.59, 0.20"
     })
+    @Tag("long")
     void pullsTakeWhatTheirModelSays(String options, double rounds, double tolerance) {
         JsonNode found = json(options + " --mode async --exchange pull --timers aligned --interval 1s");
         assertThat(found.path("rounds").path("mean").doubleValue()).isCloseTo(rounds, within(tolerance));
@@ -101,6 +104,7 @@ class SimulateTest {
      * One call for each node and round, as in the model of Karp et al.: a node with many callers refuses the others.
      */
     @Test
+    @Tag("long")
     void aNodeAnswersAsManyCallsAsItMay() {
         String options = "--nodes 100 --runs 50 --mode async --exchange pull --timers aligned --interval 1s";
         double all = json(options).path("rounds").path("mean").doubleValue();
@@ -117,6 +121,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("long")
     void aFloodTakesAsManyHopsAsTheGraphSays() {
         JsonNode found =
                 json("--nodes 10000 --runs 1 --dissemination flood --topology random5 --latency 50ms --repair off");
@@ -126,6 +131,7 @@ class SimulateTest {
 
     /** Two exchanges of the round in which an update is news can both bring it. */
     @Test
+    @Tag("long")
     void twoPathsInOneRoundAreNoDuplicate() {
         JsonNode found = json("--nodes 100 --runs 200 --mode async --exchange pull --timers aligned --interval 1s");
         assertThat(found.path("duplicates").doubleValue()).isZero();
@@ -143,6 +149,7 @@ class SimulateTest {
     /** Table 1 of Demers et al.: traffic is updates sent for each node. */
     @ParameterizedTest
     @CsvSource({"1, 0.18, 0.020, 1.7", "2, 0.037, 0.009, 3.3", "3, 0.011, 0.005, 4.5"})
+    @Tag("long")
     void rumorsEndAsInThePaper(int k, double residue, double tolerance, double traffic) {
         JsonNode found = json("--nodes 1000 --fanout 1 --stop useless:" + k
                 + " --timers aligned --interval 1s --repair off --runs 8");
@@ -187,6 +194,7 @@ class SimulateTest {
 
     /** Gaps and announcements find what was lost long before the next round does. */
     @Test
+    @Tag("long")
     void aTenthIsLostAndFoundWithinTwoSeconds() {
         JsonNode found = json("--dissemination flood --topology full --nodes 25 --runs 2 --latency 100ms --loss 0.1"
                 + " --repair 10s --keys 1000 --updates 1000 --every 20ms");
@@ -217,6 +225,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("long")
     void anotherJvmPrintsTheSameBytes() throws IOException {
         String line = "--nodes 60 --runs 5 --loss 0.2 --latency 10ms..100ms --json";
         execute(line);

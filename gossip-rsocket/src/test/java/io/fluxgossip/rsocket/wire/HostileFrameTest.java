@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,6 +48,7 @@ class HostileFrameTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aFrameThatIsCutAnywhereGivesATypedError(Kind kind) {
         Seeds.each(FRAMES / 20, random -> {
             byte[] bytes = Wire.bytes(ofMiddleSize(kind, random));
@@ -60,6 +62,7 @@ class HostileFrameTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aMessageThatIsCutAnywhereGivesAFrameOrATypedError(Kind kind) {
         Seeds.each(FRAMES / 20, random -> {
             byte[] bytes = Wire.bytes(ofMiddleSize(kind, random));

@@ -10,12 +10,14 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Frames of every kind with faults in them, several at once. So many in every build, and as many as one asks for with
  * {@code -Dgossip.frames=10000000}.
  */
+@Tag("long")
 class MutatedFrameTest {
 
     private static final int FRAMES = Integer.getInteger("gossip.frames", 300_000);

@@ -8,6 +8,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -58,6 +59,7 @@ class CacheManagerTest {
 
     /** More keys than the topic of evictions holds: they are evicted with their whole cache. */
     @Test
+    @Tag("long")
     void evictionsArriveHoweverManyThereAre() {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             List<Cache> prices = prices(cluster);

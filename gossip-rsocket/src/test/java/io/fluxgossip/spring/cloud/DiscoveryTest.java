@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -112,6 +113,7 @@ public class DiscoveryTest {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartFailsNoRequest() {
         ConfigurableApplicationContext client = start("client", "client");
         for (int i = 0; i < INSTANCES; i++) {
