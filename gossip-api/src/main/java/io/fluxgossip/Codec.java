@@ -1,7 +1,7 @@
 package io.fluxgossip;
 
 import io.fluxgossip.codec.Codecs;
-import io.fluxgossip.codec.JsonCodec;
+import io.fluxgossip.codec.JsonFormat;
 import io.fluxgossip.model.Bytes;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.ObjectMapper;
@@ -36,7 +36,7 @@ public interface Codec<T> {
      * tools.jackson.core:jackson-databind}. The log warns of types that can be written but not read.
      */
     static <T> Codec<T> json(Class<T> type) {
-        return JsonCodec.standard(type);
+        return new Codecs.Json<>(JsonFormat.standard(type));
     }
 
     /**
@@ -44,7 +44,7 @@ public interface Codec<T> {
      * and entries are sorted. It refuses objects that it could not read back unchanged.
      */
     static <T> Codec<T> strictJson(Class<T> type) {
-        return JsonCodec.strict(type);
+        return new Codecs.Json<>(JsonFormat.strict(type));
     }
 
     /**
@@ -52,13 +52,13 @@ public interface Codec<T> {
      * so they must be the same on all nodes. Mappers of other formats work as well, such as {@code CBORMapper}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, Class<T> type) {
-        return new JsonCodec<>(mapper, mapper.constructType(type), false);
+        return new Codecs.Json<>(new JsonFormat<>(mapper, mapper.constructType(type), false));
     }
 
     /**
      * Returns a codec with a mapper of the application for a generic type: {@code new TypeReference<List<Price>>() {}}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, TypeReference<T> type) {
-        return new JsonCodec<>(mapper, mapper.constructType(type), false);
+        return new Codecs.Json<>(new JsonFormat<>(mapper, mapper.constructType(type), false));
     }
 }

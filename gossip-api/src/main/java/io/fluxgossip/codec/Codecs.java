@@ -4,7 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
 import java.util.function.Function;
 
-/** The codecs for text and bytes, and those that are made of functions. */
+/** The codecs that {@link Codec} offers. */
 public final class Codecs {
 
     public static final Codec<String> UTF8 = new Functions<>("utf8", Bytes::utf8, Bytes::toUtf8);
@@ -30,6 +30,29 @@ public final class Codecs {
         @Override
         public String toString() {
             return name;
+        }
+    }
+
+    /** A codec for JSON. */
+    public record Json<T>(JsonFormat<T> format) implements Codec<T>, UnorderedKeys {
+        @Override
+        public Bytes encode(T object) {
+            return format.encode(object);
+        }
+
+        @Override
+        public T decode(Bytes bytes) {
+            return format.decode(bytes);
+        }
+
+        @Override
+        public void warnIfUnordered(Object key) {
+            format.warnIfUnordered(key);
+        }
+
+        @Override
+        public String toString() {
+            return format.toString();
         }
     }
 }

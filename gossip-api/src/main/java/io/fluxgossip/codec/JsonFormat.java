@@ -1,6 +1,5 @@
 package io.fluxgossip.codec;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Names;
 import java.util.Arrays;
@@ -19,11 +18,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * JSON through Jackson. A record, so that codecs of one mapper and type are equal.
+ * Writes and reads one type with Jackson. A record, so that formats of one mapper and type are equal.
  *
  * @param isStrict whether objects are refused that cannot be read back
  */
-public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict) implements Codec<T>, UnorderedKeys {
+public record JsonFormat<T>(ObjectMapper mapper, JavaType type, boolean isStrict) {
 
     private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
 
@@ -44,22 +43,21 @@ public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict)
         };
     }
 
-    /** See {@link Codec#json(Class)}. */
-    public static <T> JsonCodec<T> standard(Class<T> type) {
+    /** See {@link io.fluxgossip.Codec#json(Class)}. */
+    public static <T> JsonFormat<T> standard(Class<T> type) {
         return of(STANDARD.get(type), type, false);
     }
 
-    /** See {@link Codec#strictJson}. */
-    public static <T> JsonCodec<T> strict(Class<T> type) {
+    /** See {@link io.fluxgossip.Codec#strictJson}. */
+    public static <T> JsonFormat<T> strict(Class<T> type) {
         return of(STRICT.get(type), type, true);
     }
 
-    private static <T> JsonCodec<T> of(ObjectMapper mapper, Class<T> type, boolean isStrict) {
-        return new JsonCodec<>(mapper, mapper.constructType(type), isStrict);
+    private static <T> JsonFormat<T> of(ObjectMapper mapper, Class<T> type, boolean isStrict) {
+        return new JsonFormat<>(mapper, mapper.constructType(type), isStrict);
     }
 
-    @Override
-    public Bytes encode(T object) {
+    Bytes encode(T object) {
         byte[] json = write(object);
         if (isStrict) {
             T read = mapper.readValue(json, type);
@@ -76,13 +74,11 @@ public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict)
         return mapper.writerFor(type).writeValueAsBytes(object);
     }
 
-    @Override
-    public T decode(Bytes bytes) {
+    T decode(Bytes bytes) {
         return mapper.readValue(bytes.toArray(), type);
     }
 
-    @Override
-    public void warnIfUnordered(Object key) {
+    void warnIfUnordered(Object key) {
         if (!isStrict) {
             CHECKS.get(type.getRawClass()).checkKey(this, key);
         }
@@ -108,7 +104,7 @@ public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict)
         private volatile boolean hasCheckedKey;
 
         /** Tests the first object, and then each that is twice as large as any before: size is a reason, too. */
-        void check(JsonCodec<?> codec, byte[] json) {
+        void check(JsonFormat<?> codec, byte[] json) {
             if (isUnreadable || json.length <= 2L * largest) {
                 return;
             }
@@ -124,7 +120,7 @@ public record JsonCodec<T>(ObjectMapper mapper, JavaType type, boolean isStrict)
             }
         }
 
-        void checkKey(JsonCodec<?> codec, Object key) {
+        void checkKey(JsonFormat<?> codec, Object key) {
             if (!hasCheckedKey) {
                 hasCheckedKey = true;
                 UnorderedTypes found = new UnorderedTypes();
