@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -81,10 +80,10 @@ public final class UserThreads implements Executor {
     /** A task may have come after the thread had found none, and before it was gone. */
     private void work() {
         try {
-            for (Runnable task = next(); task != null; task = next()) {
-                begun.increment();
-                task.run();
-            }
+            boolean hasRun;
+            do {
+                hasRun = runNext();
+            } while (hasRun);
         } finally {
             threads.decrementAndGet();
             if (!tasks.isEmpty()) {
@@ -94,8 +93,14 @@ public final class UserThreads implements Executor {
         }
     }
 
-    private @Nullable Runnable next() {
-        return isThereOne() ? tasks.poll() : null;
+    /** The task has a stack frame of its own, so that an idle thread does not retain its last subscriber. */
+    private boolean runNext() {
+        Runnable task = isThereOne() ? tasks.poll() : null;
+        if (task != null) {
+            begun.increment();
+            task.run();
+        }
+        return task != null;
     }
 
     private boolean isThereOne() {
