@@ -4,24 +4,37 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Selects the members that have to hold a write before {@link Topic#whenHeldBy} completes. */
+/**
+ * Selects the members that have to hold a write before {@link Topic#whenHeldBy} completes, or a state before {@link
+ * Topic#converged(Ack)} emits it. Members that have failed or left do not count, unless all others have failed.
+ */
 public final class Ack {
 
     static {
         Access.register(Ack.class, ack -> ack.parts);
     }
 
+    @SuppressWarnings("UnnecessaryLambda") // one instance, which equals compares
+    private static final Predicate<Member> ANY = any -> true;
+
+    private static final Ack MAJORITY = new Ack(ANY, all -> all / 2 + 1, true, false, "a majority");
+    private static final Ack ALL = new Ack(ANY, all -> all, true, false, "all members");
+    private static final Ack HOLDERS = new Ack(ANY, all -> all, true, true, "all members that have the topic open");
+
     private final AckParts parts;
     private final String text;
 
-    private Ack(Predicate<Member> counts, IntUnaryOperator needed, boolean countsSelf, String text) {
-        this.parts = new AckParts(counts, needed, countsSelf, NotHeldException::new);
+    private Ack(
+            Predicate<Member> counts, IntUnaryOperator needed, boolean countsSelf, boolean holdersOnly, String text) {
+        this.parts = new AckParts(counts, needed, countsSelf, holdersOnly, NotHeldException::new);
         this.text = text;
     }
 
     /**
-     * Requires a number of members, including this node.
+     * Requires a number of members, including this node. More than half of the planned size of the cluster is a
+     * quorum: at most one side of a partition reaches it.
      *
      * @param members 1 or more. If the cluster has fewer members, the write is never held
      */
@@ -29,26 +42,51 @@ public final class Ack {
         if (members < 1) {
             throw new IllegalArgumentException("the number of members must be at least 1, was " + members);
         }
-        return new Ack(any -> true, all -> members, true, members + " members");
+        return new Ack(ANY, all -> members, true, false, members + " members");
     }
 
-    /** Requires more than half of the members, including this node. */
+    /**
+     * Requires more than half of the members that have not failed, including this node, which is not a quorum. Some
+     * seconds into a partition each side considers the other failed, so two of five nodes are a majority. The log warns
+     * of that. For a quorum use {@link #of}, such as {@code Ack.of(3)} for five nodes.
+     */
     public static Ack majority() {
-        return new Ack(any -> true, all -> all / 2 + 1, true, "a majority");
+        return MAJORITY;
     }
 
-    /** Requires all members. */
+    /** Requires all members, also those that have not opened the topic. */
     public static Ack all() {
-        return new Ack(any -> true, all -> all, true, "all members");
+        return ALL;
+    }
+
+    /**
+     * Requires all members that have the topic open. Use it where services with different topics share a cluster. The
+     * other members still have to answer that they do not have it, and if none has it, this node alone is enough.
+     */
+    public static Ack holders() {
+        return HOLDERS;
     }
 
     /** Requires all other members that match, for example those whose tag names another zone. */
     public static Ack members(Predicate<Member> wanted) {
-        return new Ack(wanted, all -> all, false, "all members asked for");
+        return new Ack(wanted, all -> all, false, false, "all members asked for");
     }
 
     @Override
     public String toString() {
         return text;
+    }
+
+    @Override
+    @SuppressWarnings("UndefinedEquals") // the same predicate selects the same members
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Ack ack
+                && text.equals(ack.text)
+                && parts.counts().equals(ack.parts.counts());
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
     }
 }

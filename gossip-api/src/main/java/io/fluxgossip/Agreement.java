@@ -7,8 +7,8 @@ import java.time.Duration;
  *
  * @param members number of members that are up, including this node. Members that have not opened the topic count
  * @param holding number of them that hold it, including this node
- * @param behind time since this node last received a change, and so the longest time by which others can be behind;
- *     zero if all hold it
+ * @param behind an upper bound of the time for which a member has lacked a change that this node has applied; zero if
+ *     all hold it. Until the members have first answered, that is the age of the oldest change
  */
 public record Agreement(int members, int holding, Duration behind) {
 

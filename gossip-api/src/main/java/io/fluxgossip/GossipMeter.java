@@ -112,6 +112,13 @@ public enum GossipMeter {
     /** Other members that are up. */
     MEMBERS("flux.gossip.members", "nodes", Type.GAUGE);
 
+    /**
+     * Name of the gauge for {@link Agreement#behind}, in milliseconds, by topic. It also shows how long {@code
+     * converged} has been waiting for a confirmation, and is 0 while neither stream has a subscriber. It is not a
+     * constant of this enum, since a new one would break a {@code switch} over all of them.
+     */
+    public static final String BEHIND = "flux.gossip.behind";
+
     /** The kind of a meter. */
     public enum Type {
         /** A count that only increases. */

@@ -14,8 +14,31 @@ import reactor.core.publisher.Flux;
 public interface ReadableTopic<K, V> extends TopicView<K, V>, ReplicatedTopic {
 
     /**
-     * Emits all entries each time when all members that are up are known to hold what this node holds. The other
-     * members hold these entries or newer ones. Writes that other members make at that moment may be missing.
+     * Emits states that all members hold, also while writes go on: {@link #converged(Ack)} with {@link Ack#all()}. It
+     * waits for a member that has not opened the topic; {@link Ack#holders()} does not.
      */
     Flux<Snapshot<K, V>> converged();
+
+    /**
+     * Emits states of this node after the required members have confirmed them, also while writes go on.
+     *
+     * <ul>
+     *   <li>Each of these members holds every entry of an element, or a newer write of that key.
+     *   <li>The first element contains all that this node and these members held at the subscription, or newer writes.
+     *       So {@code converged(who).next()} is a barrier in both directions.
+     *   <li>Elements never go back. When writes stop, the last one is the state of the members. Values that expire or
+     *       lose their owner leave it.
+     *   <li>A slow subscriber gets the newest element only. As in {@link #states()}, only changed entries are decoded.
+     * </ul>
+     *
+     * <p>This is not consensus. Failed members do not count, so both sides of a partition emit, and a write that is
+     * older than an element may still arrive. While a required member does not confirm, nothing is emitted, and the log
+     * names the member and the reason. Members that run c2d4ab5 or 87228bc confirm their watermarks only, so they may
+     * lack a key that was written again. Completes when the topic or the node is closed.
+     */
+    default Flux<Snapshot<K, V>> converged(Ack who) {
+        return who.equals(Ack.all())
+                ? converged()
+                : Flux.error(new UnsupportedOperationException(getClass() + " does not implement converged(Ack)"));
+    }
 }

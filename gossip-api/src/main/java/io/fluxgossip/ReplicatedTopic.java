@@ -22,9 +22,12 @@ public interface ReplicatedTopic {
     Mono<Void> ready();
 
     /**
-     * Emits the version when this node holds the write with that version, at once if it does. Use it to read a write of
-     * another node, after that node has passed on its version. If the same node has written the key again, the newer
-     * value may still be missing. There is no time limit; add {@code timeout}.
+     * Emits the version when this node holds that write or a newer one of its key, at once if it does. Use it to read a
+     * write of another node, after that node has passed on its version. There is no time limit; add {@code timeout}.
+     *
+     * <p>If the write was superseded before it arrived, this node catches up with its writer first, or with all members
+     * if the writer is gone. A write that was lost with its writer, together with its successor, cannot be told from
+     * that. For an event that this node has missed, nothing is emitted.
      *
      * @return fails with a {@link NodeClosedException} or a {@link TopicClosedException} if the node or the topic is
      *     closed before
@@ -32,13 +35,14 @@ public interface ReplicatedTopic {
     Mono<Version> await(Version version);
 
     /**
-     * Emits when the required members hold a write, in memory.
+     * Emits when the required members hold a write or a newer one of its key, or have received the event.
      *
      * <pre>{@code
      * flags.put("dark-mode", ON).flatMap(version -> flags.whenHeldBy(version, Ack.majority(), ofSeconds(2)))
      * }</pre>
      *
-     * <p>All members at the time of the call count. If one of them fails, its acknowledgement is missing.
+     * <p>All members at the time of the call count. If one of them fails, its acknowledgement is missing. Members
+     * that run c2d4ab5 or 87228bc also confirm a superseded write whose successor they lack, and missed events.
      *
      * @param within 1 ms or more
      * @return fails with a {@link NotHeldException} after that time, or as soon as the members cannot hold the write
@@ -94,4 +98,14 @@ public interface ReplicatedTopic {
      *     is for the whole cluster and contains a topology that is code and has no name
      */
     Mono<Mode> switchTo(Mode mode, Scope scope);
+
+    /**
+     * Returns the topic to the mode of its spec. With {@link Scope#CLUSTER} each node uses the mode of its own spec
+     * from then on, also after a deployment has changed the spec; {@link #switchTo} would keep overriding it.
+     *
+     * @return emits the previous mode
+     */
+    default Mono<Mode> resetMode(Scope scope) {
+        return Mono.error(new UnsupportedOperationException(getClass() + " does not implement resetMode"));
+    }
 }

@@ -78,8 +78,9 @@ public interface TopicView<K, V> {
     Flux<Optional<V>> value(K key);
 
     /**
-     * Emits all entries, and again after changes. A slow subscriber gets the latest state only. Each element is a copy
-     * of the topic, so use it for small topics.
+     * Emits all entries as they were at one moment, and again after changes. A slow subscriber gets the latest state
+     * only. Each subscriber decodes the entries that have changed; for the others, an element contains the same objects
+     * as the one before, so do not modify them.
      */
     Flux<Snapshot<K, V>> states();
 }

@@ -40,7 +40,7 @@ class ArchitectureTest {
             entry("protocol.event", List.of("model", "message", "context", "store", "membership")),
             entry("protocol.topic", List.of("model", "message", "context", "store", "membership", "event")),
             entry("protocol.link", List.of("model", "message", "context", "store", "sketch", "membership", "topic")),
-            entry("protocol.receipt", List.of("model", "message", "context", "store", "topic", "link")),
+            entry("protocol.receipt", List.of("model", "message", "context", "store", "membership", "topic", "link")),
             entry(
                     "protocol.broadcast",
                     List.of("model", "message", "context", "store", "membership", "topic", "link", "receipt")),

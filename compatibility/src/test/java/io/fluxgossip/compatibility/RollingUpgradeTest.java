@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -159,5 +161,16 @@ class RollingUpgradeTest {
             nodes.clear();
             written = 0;
         }
+    }
+
+    @Test
+    @Tag("long")
+    void convergedStateAdvancesAmongThreeProcessesThatWrite() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            start(Build.COMMAND_LINE);
+        }
+        int silenceMillis = nodes.get(0).count("converged");
+        System.out.println("three processes, 600 writes a second: longest silence " + silenceMillis + " ms");
+        assertThat(nodes).allSatisfy(RollingUpgradeTest::assertUndisturbed);
     }
 }

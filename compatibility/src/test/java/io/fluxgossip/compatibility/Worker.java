@@ -5,6 +5,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.RSocketGossip;
@@ -14,10 +15,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
+import reactor.util.function.Tuple2;
 
 /**
  * A node that writes all the time, in a JVM of its own with the library of one version. It uses what a baseline
@@ -61,6 +64,7 @@ final class Worker {
                     stopped.set(true); // a write under way ends, and is counted
                     System.out.println(written.join());
                 }
+                case "converged" -> System.out.println(longestSilenceMillis(topic));
                 case "size" -> System.out.println(topic.size());
                 case "failed" -> System.out.println(failed.get());
                 case "refused" ->
@@ -75,5 +79,17 @@ final class Worker {
             }
         }
         System.exit(1); // the test is gone
+    }
+
+    /** Waits for 50 converged states, each with more keys than the one before. */
+    private static long longestSilenceMillis(Topic<String, String> topic) {
+        return Objects.requireNonNull(topic.converged()
+                .map(Snapshot::size)
+                .distinctUntilChanged()
+                .take(50)
+                .elapsed()
+                .map(Tuple2::getT1)
+                .reduce(0L, Math::max)
+                .block(LIMIT.multipliedBy(4)));
     }
 }

@@ -5,6 +5,7 @@ import io.fluxgossip.Member;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Receipt;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
@@ -15,12 +16,14 @@ import java.util.function.Predicate;
  * @param counts whether another member counts
  * @param needed how many members have to hold the write, of so many that count
  * @param countsSelf whether this node counts
+ * @param holdersOnly whether members do not count that answer that they do not have the topic open
  * @param failure creates the error of a write that is not held, with its message
  */
 public record AckParts(
         Predicate<Member> counts,
         IntUnaryOperator needed,
         boolean countsSelf,
+        boolean holdersOnly,
         BiFunction<Held, String, GossipException> failure) {
 
     /** Whether the known members can meet the condition, although others exist. */
@@ -52,6 +55,12 @@ public record AckParts(
     private boolean isMetBy(Collection<Receipt> others, int unknown, Predicate<Receipt> holds) {
         int self = countsSelf ? 1 : 0;
         long held = self + others.stream().filter(holds).count();
-        return held >= needed.applyAsInt(self + others.size() + unknown);
+        int notCounted = holdersOnly ? Collections.frequency(others, Receipt.NOT_OPEN) : 0;
+        return held >= needed.applyAsInt(self + others.size() - notCounted + unknown);
+    }
+
+    /** Whether a member that gives this answer counts. */
+    public boolean countsWith(Receipt answer) {
+        return !holdersOnly || answer != Receipt.NOT_OPEN;
     }
 }

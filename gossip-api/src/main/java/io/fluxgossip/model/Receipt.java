@@ -8,7 +8,10 @@ public enum Receipt {
     BEHIND,
     /** The member has later writes of the same node, and has requested this one. */
     GAP,
-    /** The member refused the write because of a limit: its topic is full, or the entry is too large. */
+    /**
+     * The member lacks the write because of a limit: its topic is full, the entry is too large, or it is an event that
+     * was not kept until it could arrive.
+     */
     FULL,
     /** The member refused the write because its timestamp is too far ahead of its clock. */
     FUTURE,

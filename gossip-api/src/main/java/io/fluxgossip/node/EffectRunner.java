@@ -1,6 +1,7 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Member;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
@@ -68,7 +69,9 @@ record EffectRunner(
 
     @Override
     public void memberChanged(Effect.MemberChanged changed) {
-        topics.acknowledgements().memberChanged(members.changed(changed.now()));
+        Member member = members.changed(changed.now());
+        topics.acknowledgements().memberChanged(member);
+        topics.inquiries().memberChanged(member);
     }
 
     @Override
@@ -108,5 +111,10 @@ record EffectRunner(
     @Override
     public void refused(Effect.Refused refused) {
         meters.refused(refused.reason());
+    }
+
+    @Override
+    public void inquired(Effect.Inquired inquired) {
+        topics.inquiries().received(inquired);
     }
 }

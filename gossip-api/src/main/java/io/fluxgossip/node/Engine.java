@@ -14,6 +14,7 @@ import io.fluxgossip.node.join.Readiness;
 import io.fluxgossip.node.join.SeedSearch;
 import io.fluxgossip.node.journal.JournalContents;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.Acknowledgements;
@@ -77,15 +78,22 @@ public final class Engine {
         this.certificate = new OwnCertificate(loop, healthMonitor);
         this.meters.watch(certificate);
         this.connections = new Connections(loop, core, meters, members);
-        this.handover = new Handover(loop, core, connections, members, joining);
+        Inquiries inquiries = new Inquiries(loop, core);
+        this.handover = new Handover(loop, core, connections, members, joining, inquiries);
         this.durable = new DurableTopics(loop, core, healthMonitor, meters, contents);
         Readiness readiness = new Readiness(
-                loop, core, connections, members, joining, settings.config().maxLinks());
+                loop,
+                core,
+                connections,
+                members,
+                joining,
+                inquiries,
+                settings.config().maxLinks());
         connections.observeBy(readiness);
-        Acknowledgements acknowledgements = new Acknowledgements(loop, core, connections);
-        AwaitedVersions awaited = new AwaitedVersions(loop);
+        Acknowledgements acknowledgements = new Acknowledgements(loop, core, connections, inquiries);
+        AwaitedVersions awaited = new AwaitedVersions(loop, core);
         this.topics = new LocalTopics(
-                new TopicParts(loop, core, meters, settings, members, joining, acknowledgements, awaited),
+                new TopicParts(loop, core, meters, settings, members, joining, acknowledgements, awaited, inquiries),
                 readiness,
                 handover,
                 healthMonitor::now,

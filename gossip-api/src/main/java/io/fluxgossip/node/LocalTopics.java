@@ -14,6 +14,7 @@ import io.fluxgossip.node.join.Readiness;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AwaitedVersions;
@@ -63,6 +64,10 @@ public final class LocalTopics {
 
     Acknowledgements acknowledgements() {
         return parts.acknowledgements();
+    }
+
+    Inquiries inquiries() {
+        return parts.inquiries();
     }
 
     AwaitedVersions awaited() {

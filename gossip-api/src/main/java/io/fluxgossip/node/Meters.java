@@ -72,7 +72,7 @@ final class Meters implements Transport.Traffic {
         counter(GossipMeter.CERTIFICATE_REFUSED, tags, certificate, OwnCertificate::refused);
     }
 
-    /** Of a topic; null if nobody wants to know. */
+    /** Returns a timer of a topic; null without a registry. */
     @Nullable
     Timer timer(GossipMeter meter, String topic) {
         if (registry == null) {
@@ -98,6 +98,7 @@ final class Meters implements Transport.Traffic {
                 watched -> watched.replica().tombstones());
         gauge(GossipMeter.WINDOW, ofTopic, topic, LocalTopic::windowMillis);
         gauge(GossipMeter.DUPLICATES, ofTopic, topic, LocalTopic::duplicateShare);
+        gauge(GossipMeter.BEHIND, "milliseconds", ofTopic, topic, LocalTopic::behindMillis);
         gauge(GossipMeter.UNREACHED, ofTopic, topic, LocalTopic::unreached);
         gauge(GossipMeter.SUBSCRIBERS, ofTopic, topic, LocalTopic::subscribers);
         counter(GossipMeter.CONFLATED_FOR_SUBSCRIBERS, ofTopic, topic, LocalTopic::conflated);
@@ -146,10 +147,14 @@ final class Meters implements Transport.Traffic {
     }
 
     private <T> void gauge(GossipMeter meter, Tags tagged, T source, ToDoubleFunction<T> value) {
+        gauge(meter.meterName(), meter.unit(), tagged, source, value);
+    }
+
+    private <T> void gauge(String name, String unit, Tags tagged, T source, ToDoubleFunction<T> value) {
         if (registry != null) {
-            replace(registry, new Meter.Id(meter.meterName(), tagged, meter.unit(), null, Meter.Type.GAUGE));
-            registered.add(Gauge.builder(meter.meterName(), source, value)
-                    .baseUnit(meter.unit())
+            replace(registry, new Meter.Id(name, tagged, unit, null, Meter.Type.GAUGE));
+            registered.add(Gauge.builder(name, source, value)
+                    .baseUnit(unit)
                     .tags(tagged)
                     .register(registry));
         }

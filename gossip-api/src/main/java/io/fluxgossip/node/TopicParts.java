@@ -9,6 +9,7 @@ import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.HeapRoom;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
@@ -17,6 +18,7 @@ import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AgreementFeed;
 import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.Quorums;
 import io.fluxgossip.node.topic.SpreadTimes;
 import io.fluxgossip.node.topic.TopicCalls;
 import io.fluxgossip.node.topic.TopicLifecycle;
@@ -42,7 +44,8 @@ record TopicParts(
         Members members,
         Joining joining,
         Acknowledgements acknowledgements,
-        AwaitedVersions awaited) {
+        AwaitedVersions awaited,
+        Inquiries inquiries) {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -65,7 +68,9 @@ record TopicParts(
         replica.limit(HeapRoom.during(loop.timers()));
         Telemetry telemetry = settings.telemetry();
         TopicCalls calls = new TopicCalls(loop, core, telemetry, spec.name(), kept);
-        WriteReceipts receipts = new WriteReceipts(loop, acknowledgements, members, joining, awaited, spec.name());
+        Quorums quorums = new Quorums(loop, inquiries, members, joining, spec.name());
+        WriteReceipts receipts =
+                new WriteReceipts(loop, acknowledgements, members, joining, awaited, quorums, spec.name());
         Mono<Void> ready = telemetry
                 .observe("gossip.ready", spec.name(), gate.whenOpen())
                 .doOnSuccess(opened -> logReady(spec.name(), replica, sinceMillis));
@@ -73,7 +78,7 @@ record TopicParts(
                 calls,
                 new TopicLifecycle(loop, calls, gate, ready, content, leave),
                 receipts,
-                new AgreementFeed(loop, calls, joining),
+                new AgreementFeed(loop, calls, joining, quorums),
                 spec,
                 replica,
                 MergedTopics.begin(spec, replica, loop, settings, members),

@@ -15,6 +15,7 @@ import io.fluxgossip.protocol.exchange.ExchangeAnswers;
 import io.fluxgossip.protocol.exchange.ExchangeSender;
 import io.fluxgossip.protocol.exchange.FetchSources;
 import io.fluxgossip.protocol.exchange.GracefulLeave;
+import io.fluxgossip.protocol.exchange.LackingWrites;
 import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.Receiver;
 import io.fluxgossip.protocol.exchange.Repairs;
@@ -31,9 +32,12 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.receipt.QuestionRoutes;
 import io.fluxgossip.protocol.receipt.ReceiptAnswers;
 import io.fluxgossip.protocol.receipt.ReceiptExchange;
 import io.fluxgossip.protocol.receipt.Receipts;
+import io.fluxgossip.protocol.receipt.StateInquiries;
+import io.fluxgossip.protocol.receipt.WriteTransfer;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -87,22 +91,28 @@ final class CoreParts {
         exchanges = new ExchangeSender(context, peers, links, outbox, membership, answerTimes);
         FetchSources sources = new FetchSources();
         urgent = new UrgentPulls(context, peers, topics, links, exchanges, sources, answerTimes);
-        Receipts receipts = new Receipts(context, topics, outbox);
+        QuestionRoutes routes = new QuestionRoutes(context, peers, links, outbox);
+        Receipts receipts = new Receipts(context, topics, outbox, routes);
         PushTargets targets = new PushTargets(context, links, outbox);
         pushScheduler = new PushScheduler(context, topics, links, outbox, targets, urgent, receipts);
-        receiptExchange = new ReceiptExchange(receipts, new ReceiptAnswers(context, topics, outbox));
         histories = new WriterHistories(context, clock, topics, pushScheduler);
         stateFetcher = new StateFetcher(context, topics, links, urgent, sources);
         sketches = new SketchPulls(context, topics, exchanges);
         rounds = new Rounds(context, topics, links, selection, exchanges, urgent, stateFetcher, targets);
         RunApplier runs = new RunApplier(context, clock, pushScheduler, urgent);
         Repairs repairs = new Repairs(context, exchanges, stateFetcher);
+        WriteTransfer transfer = new LackingWrites(urgent, repairs, outbox);
+        receiptExchange = new ReceiptExchange(
+                receipts,
+                new StateInquiries(context, peers, links, routes, transfer, answerTimes),
+                new ReceiptAnswers(context, topics, links, outbox),
+                routes);
         answers = new ExchangeAnswers(context, topics, links, membership, pushScheduler, rounds, repairs);
         receiver = receiver(sketches, repairs, runs);
         writes = new LocalWrites(context, clock, pushScheduler);
         agreement = new AgreementTracker(context, links, exchanges);
         timers = new Timers(
-                context, topics, membership, links, pushScheduler, targets, urgent, rounds, agreement, receipts);
+                context, topics, membership, links, pushScheduler, targets, urgent, rounds, agreement, receiptExchange);
         linkEvents = new LinkEvents(
                 context, topics, membership, links, pushScheduler, exchanges, rounds, stateFetcher, sketches, repairs);
         leave = new GracefulLeave(membership, links, urgent);
@@ -139,6 +149,7 @@ final class CoreParts {
     void remove(OpenTopic topic) {
         topics.remove(topic);
         agreement.watch(topic, false);
+        receiptExchange.inquiries().closed(topic.name());
         links.forget(topic.name());
         links.up().forEach(link -> sketches.closed(link, topic));
         stateFetcher.closed(topic);

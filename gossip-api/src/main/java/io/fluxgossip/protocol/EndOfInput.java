@@ -119,5 +119,6 @@ final class EndOfInput {
     void membersChanged() {
         topics.all().forEach(OpenTopic::membersChanged);
         pushScheduler.membersChanged();
+        receiptExchange.inquiries().membersChanged();
     }
 }

@@ -14,10 +14,12 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counters;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.event.Senders;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
@@ -228,6 +230,11 @@ public final class GossipCore {
         return end.process(now, () -> parts.modes().switchTo(topics.get(topic), mode, scope));
     }
 
+    /** Returns a topic to the mode of its configuration, on this node or on each node. */
+    public List<Effect> resetMode(long now, String topic, Scope scope) {
+        return end.process(now, () -> parts.modes().reset(topics.get(topic), scope));
+    }
+
     /** Sets whether {@link Effect.Agreed} reports how many members hold what this node holds of a topic. */
     public List<Effect> watch(long now, String topic, boolean watched) {
         return end.process(now, () -> parts.agreement().watch(topics.get(topic), watched));
@@ -238,9 +245,29 @@ public final class GossipCore {
         return end.process(now, () -> parts.receiptExchange().questions().seek(topic, version, members));
     }
 
-    /** Nobody wants to know any more who holds a write of this history. */
-    public void seekNoMore(String topic, NodeId origin) {
-        parts.receiptExchange().questions().seekNoMore(topic, origin);
+    /** No caller waits for this write any more. */
+    public void seekNoMore(String topic, Version version) {
+        parts.receiptExchange().questions().seekNoMore(topic, version);
+    }
+
+    /** Whether this node holds the write with exactly this version, or has received it if it is an event. */
+    public boolean holds(String topic, Version version) {
+        return topics.get(topic).holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false));
+    }
+
+    /**
+     * Compares the whole state of a topic with that of each member; {@link Effect.Inquired} reports the results.
+     *
+     * @param ticket higher than all before; or that of an earlier call, to add members to it
+     */
+    public List<Effect> inquire(long now, String topic, Inquiry inquiry, long ticket, Collection<NodeId> members) {
+        return end.process(
+                now, () -> parts.receiptExchange().inquiries().inquire(topics.get(topic), inquiry, ticket, members));
+    }
+
+    /** No caller waits for this inquiry any more. */
+    public void inquireNoMore(String topic, Inquiry inquiry) {
+        parts.receiptExchange().inquiries().stop(topic, inquiry);
     }
 
     /**

@@ -11,8 +11,13 @@ import java.util.Optional;
  * The text format of modes in the built-in topic: {@code sync 1000 0 direct} with interval and window, {@code adaptive
  * 1000 500 auto} with interval and longest window, or {@code async 200}, in milliseconds. The dissemination may be
  * missing. Further words are ignored; later versions may use them.
+ *
+ * <p>A last word {@code spec} resets the mode: each node uses that of its own spec. Nodes of earlier versions ignore
+ * the word, and use the mode before it, which is that of the writer's spec.
  */
 final class ModeText {
+
+    private static final String RESET = " spec";
 
     private ModeText() {}
 
@@ -23,23 +28,35 @@ final class ModeText {
      */
     static Bytes write(Mode mode) {
         mode.dissemination().ifPresent(ModeText::mustBeKnownToOthers);
+        return text(
+                mode,
+                mode.dissemination().map(dissemination -> " " + dissemination).orElse(""));
+    }
+
+    static Bytes writeReset(Mode ofSpec) {
+        return text(ofSpec, RESET);
+    }
+
+    static boolean isReset(Entry entry) {
+        return entry.value() != null && entry.value().toUtf8().endsWith(RESET);
+    }
+
+    private static Bytes text(Mode mode, String lastWords) {
         String interval = " " + mode.interval().toMillis();
-        String by =
-                mode.dissemination().map(dissemination -> " " + dissemination).orElse("");
         return Bytes.utf8(mode.read(new Mode.Cases<String>() {
             @Override
             public String sync(Mode.Sync sync) {
-                return "sync" + interval + " " + sync.window().toMillis() + by;
+                return "sync" + interval + " " + sync.window().toMillis() + lastWords;
             }
 
             @Override
             public String adaptive(Mode.Adaptive adaptive) {
-                return "adaptive" + interval + " " + adaptive.worstLatency().toMillis() + by;
+                return "adaptive" + interval + " " + adaptive.worstLatency().toMillis() + lastWords;
             }
 
             @Override
             public String async(Mode.Async async) {
-                return "async" + interval;
+                return "async" + interval + lastWords;
             }
         }));
     }

@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Switches the modes of topics. Switches for the whole cluster are entries of a built-in topic, so nodes that join
@@ -51,21 +52,36 @@ final class Modes {
 
     /** A topic is opened: it begins in the mode that was decided for the cluster, or in its own. */
     void begin(OpenTopic topic) {
-        topic.switchTo(decided(topic.name()).orElse(topic.config().mode()));
+        topic.switchTo(decided(topic).orElse(topic.config().mode()));
         pushScheduler.choose(topic);
         pushScheduler.needsChanged(topic);
         rounds.start(topic);
     }
 
-    private Optional<Mode> decided(String name) {
-        return Optional.ofNullable(builtIn.replica().get(Bytes.utf8(name))).flatMap(ModeText::read);
+    private Optional<Mode> decided(OpenTopic topic) {
+        return Optional.ofNullable(builtIn.replica().get(Bytes.utf8(topic.name())))
+                .flatMap(entry -> modeOf(entry, topic));
+    }
+
+    private static Optional<Mode> modeOf(Entry entry, OpenTopic topic) {
+        return ModeText.isReset(entry) ? Optional.of(topic.config().mode()) : ModeText.read(entry);
+    }
+
+    /** Returns to the mode of the spec; for the cluster, each node to that of its own spec. */
+    void reset(OpenTopic topic, Scope scope) {
+        switchTo(topic, topic.config().mode(), scope, ModeText::writeReset);
     }
 
     void switchTo(OpenTopic topic, Mode mode, Scope scope) {
+        switchTo(topic, mode, scope, ModeText::write);
+    }
+
+    private void switchTo(OpenTopic topic, Mode mode, Scope scope, Function<Mode, Bytes> text) {
         if (scope == Scope.CLUSTER) {
-            PendingWrite write = new PendingWrite(Bytes.utf8(topic.name()), ModeText.write(mode));
+            PendingWrite write = new PendingWrite(Bytes.utf8(topic.name()), text.apply(mode));
             writes.write(builtIn, List.of(write), new ArrayList<>(1));
         }
+        topic.setLocalSwitchMillis(scope == Scope.LOCAL ? context.nowMillis() : 0);
         adopt(topic, mode);
     }
 
@@ -77,8 +93,8 @@ final class Modes {
     private void adopt(Update update) {
         OpenTopic topic = topics.find(update.key().toUtf8());
         Entry entry = update.entry();
-        if (topic != null && entry != null) {
-            ModeText.read(entry).ifPresent(mode -> adopt(topic, mode));
+        if (topic != null && entry != null && !isBeforeLocalSwitch(entry, topic)) {
+            modeOf(entry, topic).ifPresent(mode -> adopt(topic, mode));
         }
     }
 
@@ -95,5 +111,11 @@ final class Modes {
             context.add(new Effect.Switched(topic.name(), mode, previous));
             context.add(new Effect.WindowChanged(topic.name(), topic.windowMillis(true)));
         }
+    }
+
+    /** Compares ages, so that it does not matter if the clock of this node was corrected after its local switch. */
+    private boolean isBeforeLocalSwitch(Entry entry, OpenTopic topic) {
+        return topic.localSwitchMillis() > 0
+                && context.wallMillis() - entry.writtenMillis() > context.nowMillis() - topic.localSwitchMillis();
     }
 }

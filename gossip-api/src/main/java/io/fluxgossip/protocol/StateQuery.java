@@ -4,6 +4,8 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +22,20 @@ public record StateQuery(Message.Exchange message, Map<String, Long> written) {
     /**
      * The part of an answer about one topic.
      *
-     * @param digest of the peer; null if the peer holds what this node held when it asked, or has not opened the topic
+     * @param digest of the peer; null if the peer holds what this node held when it asked, or has not opened the topic;
+     *     empty if the digests are equal and the entries are not
+     * @param state the lower half of the sum of the peer's state that belongs to the digest; 0 if it is unknown
      */
-    public record Held(@Nullable Digest digest) {
-        private static final Held THE_SAME = new Held(null);
+    public record Held(@Nullable Digest digest, int state) {
+
+        private static final Held THE_SAME = new Held(null, 0);
+        private static final Held DIVERGED = new Held(Digest.EMPTY, 0);
+
+        /** Whether the sums prove that a replica that covers the digest holds, or has held, each entry of the peer. */
+        public boolean isProvenBy(Replica replica) {
+            return digest == null
+                    || replica.peerStates().sum(digest).stream().anyMatch(sum -> OpenTopic.comparable(sum) == state);
+        }
     }
 
     /**
@@ -50,8 +62,10 @@ public record StateQuery(Message.Exchange message, Map<String, Long> written) {
         }
         for (DigestResponse response : answer.responses()) {
             if (response instanceof DigestResponse.Differs differs) {
-                held.replace(differs.topic(), new Held(differs.digest()));
-            } else if (!(response instanceof DigestResponse.Diverged || response instanceof DigestResponse.Equal)) {
+                held.replace(differs.topic(), new Held(differs.digest(), differs.state()));
+            } else if (response instanceof DigestResponse.Diverged) {
+                held.replace(response.topic(), Held.DIVERGED);
+            } else if (!(response instanceof DigestResponse.Equal)) {
                 held.remove(response.topic());
             }
         }

@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.exchange.UrgentPulls;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
-import io.fluxgossip.protocol.receipt.Receipts;
+import io.fluxgossip.protocol.receipt.ReceiptExchange;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
@@ -29,7 +29,7 @@ record Timers(
         UrgentPulls urgent,
         Rounds rounds,
         AgreementTracker agreement,
-        Receipts receipts)
+        ReceiptExchange receipts)
         implements Timer.Handler {
 
     /** Nothing if the topic was closed meanwhile. */
@@ -147,7 +147,12 @@ record Timers(
 
     @Override
     public void receiptReview(Timer.ReceiptReview timer) {
-        receipts.review();
+        receipts.questions().review();
+    }
+
+    @Override
+    public void inquiryReview(Timer.InquiryReview timer) {
+        receipts.inquiries().repeatOverdue(timer.dueMillis());
     }
 
     @Override

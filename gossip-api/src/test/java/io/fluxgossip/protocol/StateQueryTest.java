@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.SketchKey;
+import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,12 +40,12 @@ class StateQueryTest {
     void aDigestSaysWhatThePeerHolds() {
         Digest digest = Digest.of(cores.a, written);
         assertThat(heldBy(new DigestResponse.Differs(TwoCores.TOPIC, digest, 0)))
-                .containsExactly(Map.entry(TwoCores.TOPIC, new StateQuery.Held(digest)));
+                .containsExactly(Map.entry(TwoCores.TOPIC, new StateQuery.Held(digest, 0)));
     }
 
     @Test
     void aPeerThatIsEqualHoldsWhatThisNodeHeldWhenItAsked() {
-        Map<String, StateQuery.Held> same = Map.of(TwoCores.TOPIC, new StateQuery.Held(null));
+        Map<String, StateQuery.Held> same = Map.of(TwoCores.TOPIC, new StateQuery.Held(null, 0));
         assertThat(heldBy()).isEqualTo(same);
         assertThat(heldBy(new DigestResponse.Equal(TwoCores.TOPIC, 1, AgreementView.NONE)))
                 .isEqualTo(same);
@@ -76,6 +77,6 @@ class StateQueryTest {
                 .answer(TwoCores.NOW, cores.a, stateQuery().message())
                 .answer();
         assertThat(stateQuery().heldBy(answer))
-                .containsExactly(Map.entry(TwoCores.TOPIC, new StateQuery.Held(Digest.EMPTY)));
+                .containsExactly(Map.entry(TwoCores.TOPIC, new StateQuery.Held(Digest.EMPTY, OpenTopic.comparable(0))));
     }
 }

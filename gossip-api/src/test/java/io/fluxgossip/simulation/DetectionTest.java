@@ -206,7 +206,9 @@ class DetectionTest {
         simulation.advance(Duration.ofMinutes(1));
         messages.set(0);
         simulation.advance(Duration.ofMinutes(10));
-        assertThat(messages.get() / 2 / 5).as("exchanges of a node").isBetween(90, 120);
+        assertThat(messages.get() / 2 / 5)
+                .as("exchanges of a node: with the next member by name, and with a holder of the topic")
+                .isBetween(2 * 90, 2 * 120);
         simulation.node("n00003").put("t", "k", "v");
         messages.set(0);
         simulation.advance(Duration.ofSeconds(5));

@@ -179,7 +179,8 @@ class OwnersStormTest {
             }
             SimulatedNode member = Objects.requireNonNull(lives.get(received.member()));
             for (Entry write : newest.values()) {
-                if (write.origin().equals(received.origin()) && write.timestamp() <= received.upTo()) {
+                if (write.origin().equals(received.version().origin())
+                        && write.timestamp() <= received.version().timestamp()) {
                     Entry held = member.replica(TOPIC).get(write.key());
                     boolean isHeld = held != null && held.version().compareTo(write.version()) >= 0;
                     check(
@@ -192,7 +193,7 @@ class OwnersStormTest {
             Entry last = newest.values().stream()
                     .filter(entry -> entry.origin().equals(node.id()))
                     .reduce(null, (one, next) -> next.supersedes(one) ? next : one);
-            if (last == null || received.upTo() >= last.timestamp()) {
+            if (last == null || received.version().timestamp() >= last.timestamp()) {
                 missing.getOrDefault(node.id(), new HashSet<>()).remove(received.member());
             }
         }

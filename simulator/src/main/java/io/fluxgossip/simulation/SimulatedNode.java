@@ -383,6 +383,11 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
     }
 
     @Override
+    public void inquired(Effect.Inquired inquired) {
+        // Experiments make no inquiries.
+    }
+
+    @Override
     public void received(Effect.Received received) {
         world.observer().received(this, received);
     }

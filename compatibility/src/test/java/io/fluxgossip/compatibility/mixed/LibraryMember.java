@@ -45,16 +45,7 @@ public final class LibraryMember implements Member {
      * @param isSync whether the plain topic pushes updates
      */
     public LibraryMember(String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync) {
-        AtomicReference<GossipNode> started = new AtomicReference<>();
-        NodeSpec.of("mixed", name)
-                .seeds(Seeds.fixed(
-                        Stream.of(seeds).map(seed -> new Address(seed, 1)).toArray(Address[]::new)))
-                .timers(time)
-                .delivery(time)
-                .randomSeed(randomSeed)
-                .start(new FrameTransport(name, wire))
-                .subscribe(started::set);
-        node = Objects.requireNonNull(started.get(), "a node without storage starts at once");
+        node = start(NodeSpec.of("mixed", name), name, seeds, wire, time, randomSeed);
         Mode mode = isSync ? Mode.sync() : Mode.async(Duration.ofMillis(300));
         plain = node.topic(TopicSpec.of("plain", Codec.utf8(), Codec.utf8()).mode(mode));
         counters = node.topic(TopicSpec.counter("counters", Codec.utf8()));
@@ -133,5 +124,17 @@ public final class LibraryMember implements Member {
     @Override
     public void stop() {
         node.dispose();
+    }
+
+    static GossipNode start(NodeSpec spec, String name, String[] seeds, Wire wire, Scheduler time, long randomSeed) {
+        AtomicReference<GossipNode> started = new AtomicReference<>();
+        spec.seeds(Seeds.fixed(
+                        Stream.of(seeds).map(seed -> new Address(seed, 1)).toArray(Address[]::new)))
+                .timers(time)
+                .delivery(time)
+                .randomSeed(randomSeed)
+                .start(new FrameTransport(name, wire))
+                .subscribe(started::set);
+        return Objects.requireNonNull(started.get(), "a node without storage starts at once");
     }
 }

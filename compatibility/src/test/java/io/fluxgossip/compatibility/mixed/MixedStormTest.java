@@ -3,7 +3,6 @@ package io.fluxgossip.compatibility.mixed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.Build;
 import io.fluxgossip.compatibility.NeedsBaselines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,37 +12,52 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes of all baselines and of this build form one cluster, through losses, partitions, crashes, and restarts with
- * another version. {@code -Dgossip.seeds=1000} runs more seeds, {@code -Dgossip.seed=7} one.
+ * Storms over real frames, in which nodes of all baselines and of this build form one cluster. {@code
+ * -Dgossip.seeds=1000} runs more seeds, {@code -Dgossip.seed=7} one.
  */
-@NeedsBaselines
 class MixedStormTest {
 
-    private static final long SEEDS = Long.getLong("gossip.seeds", 60);
     private static final int LANES = Runtime.getRuntime().availableProcessors();
 
+    /** Runs one seed, and returns what is wrong. */
+    private interface Storm {
+        List<String> run(long seed, List<VersionLoader> baselines, VersionLoader today);
+    }
+
     @Test
+    @NeedsBaselines
     void nodesOfAllVersionsEndEqual() {
+        check(60, Baseline.all(), (seed, baselines, today) -> new MixedStorm(seed, baselines, today).run());
+    }
+
+    @Test
+    @NeedsBaselines
+    void confirmationsAreTrueAmongAllVersions() {
+        check(120, Baseline.all(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
+    }
+
+    @Test
+    void confirmationsAreTrueAmongNodesOfThisBuild() {
+        check(12, List.of(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
+    }
+
+    private static void check(long inBuilds, List<Baseline> baselines, Storm storm) {
         Long single = Long.getLong("gossip.seed");
-        if (single != null) {
-            assertThat(violations(LongStream.of(single))).isEmpty();
-            return;
-        }
+        long first = single == null ? 0 : single;
+        long end = single == null ? Long.getLong("gossip.seeds", inBuilds) : single + 1;
         assertThat(IntStream.range(0, LANES)
                         .parallel()
-                        .mapToObj(lane -> violations(LongStream.range(0, SEEDS).filter(seed -> seed % LANES == lane)))
+                        .mapToObj(lane -> violations(
+                                LongStream.range(first, end).filter(seed -> seed % LANES == lane), baselines, storm))
                         .flatMap(List::stream))
                 .isEmpty();
     }
 
     /** Runs the seeds one after the other, with classes of their own. */
-    private static List<String> violations(LongStream seeds) {
-        List<VersionLoader> baselines = Baseline.all().stream()
-                .map(baseline ->
-                        new VersionLoader(baseline.file("gossip-api.jar"), baseline.file("gossip-rsocket.jar")))
-                .toList();
-        try (VersionLoader today = new VersionLoader(Build.jar("gossip-api"), Build.jar("gossip-rsocket"))) {
-            List<String> violations = seeds.mapToObj(seed -> new MixedStorm(seed, baselines, today).run())
+    private static List<String> violations(LongStream seeds, List<Baseline> versions, Storm storm) {
+        List<VersionLoader> baselines = versions.stream().map(VersionLoader::of).toList();
+        try (VersionLoader today = VersionLoader.ofThisBuild()) {
+            List<String> violations = seeds.mapToObj(seed -> storm.run(seed, baselines, today))
                     .flatMap(List::stream)
                     .toList();
             for (VersionLoader baseline : baselines) {

@@ -1,5 +1,8 @@
 package io.fluxgossip.compatibility.mixed;
 
+import io.fluxgossip.compatibility.Baseline;
+import io.fluxgossip.compatibility.Build;
+import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -14,11 +17,20 @@ final class VersionLoader extends URLClassLoader {
     private static final String LIBRARY = "io.fluxgossip.";
 
     /** The types through which the versions talk to each other and to the test. */
-    private static final List<Class<?>> SHARED = List.of(Wire.class, Wire.Kind.class, Wire.Pipe.class, Member.class);
+    private static final List<Class<?>> SHARED =
+            List.of(Wire.class, Wire.Kind.class, Wire.Pipe.class, Member.class, Holder.class);
 
     /** @param jars of the library */
     VersionLoader(Path... jars) {
         super(urls(jars), VersionLoader.class.getClassLoader());
+    }
+
+    static VersionLoader of(Baseline baseline) {
+        return new VersionLoader(baseline.file("gossip-api.jar"), baseline.file("gossip-rsocket.jar"));
+    }
+
+    static VersionLoader ofThisBuild() throws IOException {
+        return new VersionLoader(Build.jar("gossip-api"), Build.jar("gossip-rsocket"));
     }
 
     private static URL[] urls(Path... jars) {
@@ -50,10 +62,17 @@ final class VersionLoader extends URLClassLoader {
 
     /** See {@link LibraryMember}. */
     Member start(String name, List<String> seeds, Wire wire, Scheduler time, long randomSeed, boolean isSync) {
+        return (Member) create(LibraryMember.class, name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync);
+    }
+
+    /** See {@link LibraryHolder}. */
+    Holder startHolder(String name, List<String> seeds, Wire wire, Scheduler time, long randomSeed, boolean isSync) {
+        return (Holder) create(LibraryHolder.class, name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync);
+    }
+
+    private Object create(Class<?> type, Object... arguments) {
         try {
-            return (Member) loadClass(LibraryMember.class.getName())
-                    .getConstructors()[0]
-                    .newInstance(name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync);
+            return loadClass(type.getName()).getConstructors()[0].newInstance(arguments);
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException("no node of " + List.of(getURLs()) + " can be started", failure);
         }

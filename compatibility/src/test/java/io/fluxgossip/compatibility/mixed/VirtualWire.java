@@ -28,7 +28,11 @@ final class VirtualWire implements Wire {
     /** The nodes of one side of a cut; the others are on the other side. */
     private final Set<String> cutOff = new HashSet<>();
 
+    /** Two nodes that cannot connect to each other; empty if there are none. */
+    private Set<String> blocked = Set.of();
+
     private double loss;
+    private long bytes;
 
     /** What nodes threw when they received a frame. */
     private final List<Throwable> failures = new ArrayList<>();
@@ -40,6 +44,20 @@ final class VirtualWire implements Wire {
 
     void lose(double chance) {
         loss = chance;
+    }
+
+    void block(String one, String other) {
+        blocked = Set.of(one, other);
+        breakSoon();
+    }
+
+    void unblock(String name) {
+        blocked = blocked.contains(name) ? Set.of() : blocked;
+    }
+
+    /** The size of all frames that have been sent. */
+    long bytes() {
+        return bytes;
     }
 
     void cutOff(Set<String> names) {
@@ -118,7 +136,9 @@ final class VirtualWire implements Wire {
         }
 
         boolean reaches() {
-            return !isDead && cutOff.contains(from) == cutOff.contains(to);
+            return !isDead
+                    && cutOff.contains(from) == cutOff.contains(to)
+                    && !(blocked.contains(from) && blocked.contains(to));
         }
 
         void later(Runnable arrival) {
@@ -138,6 +158,7 @@ final class VirtualWire implements Wire {
 
         @Override
         public void carry(Kind kind, int stream, byte[] frame) {
+            bytes += frame.length;
             boolean isHandshake = kind == Kind.HELLO || kind == Kind.WELCOME;
             if (isHandshake || (reaches() && random.nextDouble() >= loss)) {
                 later(() -> {

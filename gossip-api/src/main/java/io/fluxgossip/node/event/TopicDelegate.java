@@ -61,4 +61,9 @@ public interface TopicDelegate extends ReplicatedTopic {
     default Mono<Mode> switchTo(Mode mode, Scope scope) {
         return topic().switchTo(mode, scope);
     }
+
+    @Override
+    default Mono<Mode> resetMode(Scope scope) {
+        return topic().resetMode(scope);
+    }
 }

@@ -5,13 +5,16 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.StateQuery;
+import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
@@ -49,11 +52,19 @@ public final class Handover {
     private final Connections connections;
     private final Members members;
     private final Joining joining;
+    private final Inquiries inquiries;
 
-    /** Those that are under way. */
+    /** The handovers that are under way. */
     private final Set<Run> runs = new HashSet<>();
 
-    public Handover(Loop loop, GossipCore core, Connections connections, Members members, Joining joining) {
+    public Handover(
+            Loop loop,
+            GossipCore core,
+            Connections connections,
+            Members members,
+            Joining joining,
+            Inquiries inquiries) {
+        this.inquiries = inquiries;
         this.loop = loop;
         this.core = core;
         this.connections = connections;
@@ -81,7 +92,7 @@ public final class Handover {
                 .doOnTerminate(loop::endWrites);
     }
 
-    /** The same for one topic. */
+    /** Hands over one topic. */
     public Mono<String> of(String topic) {
         return of(
                 () -> core.isOpen(topic) ? List.of(topic) : List.of(),
@@ -104,7 +115,7 @@ public final class Handover {
                     longest == null ? IDLE.toMillis() : Long.MAX_VALUE,
                     longest == null ? MAX_HANDOVER.toMillis() : longest.toMillis(),
                     sink);
-            sink.onCancel(() -> loop.run(() -> runs.remove(run)));
+            sink.onCancel(() -> loop.run(run::stop));
             loop.run(run::begin);
         });
     }
@@ -142,6 +153,10 @@ public final class Handover {
         private final Map<String, Digest> begun = new HashMap<>();
 
         private final Map<NodeId, Peer> peers = new TreeMap<>();
+
+        /** Compares keys at the end, by topic. */
+        private final Map<String, Inquiries.Wait> keys = new TreeMap<>();
+
         private long beginMillis;
         private long progressMillis;
         private long sentMillis;
@@ -203,8 +218,13 @@ public final class Handover {
         }
 
         private void end(@Nullable String missing) {
-            runs.remove(this);
+            stop();
             sink.success(missing);
+        }
+
+        void stop() {
+            runs.remove(this);
+            keys.values().forEach(Inquiries.Wait::end);
         }
 
         private boolean isDone() {
@@ -231,7 +251,39 @@ public final class Handover {
                 endWrites.run();
                 send();
             }
-            return holdAll(required);
+            return holdAll(required) && holdAllKeys(required);
+        }
+
+        /** A peer whose digest covers an entry may still lack it, so keys are compared unless all was equal. */
+        private boolean holdAllKeys(List<Session> required) {
+            boolean areHeld = true;
+            for (String topic : topics.get()) {
+                List<NodeId> differing = required.stream()
+                        .map(Session::peer)
+                        .filter(peer -> differs(peer, topic))
+                        .toList();
+                if (!differing.isEmpty() && !core.replica(topic).holdsEvents()) {
+                    keys.computeIfAbsent(
+                                    topic,
+                                    first -> inquiries.create(
+                                            topic, Inquiry.MEMBER_HOLDS_OURS, results -> noteProgress()))
+                            .ask(differing);
+                    areHeld &= differing.stream().noneMatch(peer -> lacksKeys(peer, topic));
+                }
+            }
+            return areHeld;
+        }
+
+        private boolean differs(NodeId id, String topic) {
+            Peer peer = peers.get(id);
+            Answered last = peer == null ? null : peer.topics.get(topic);
+            return last == null || last.held().digest() != null;
+        }
+
+        private boolean lacksKeys(NodeId peer, String topic) {
+            Inquiries.Wait compared = keys.get(topic);
+            Receipt receipt = compared == null ? null : compared.receipts().get(peer);
+            return receipt != null && receipt != Receipt.HELD && receipt != Receipt.NOT_OPEN;
         }
 
         private boolean holdAll(List<Session> required) {
@@ -328,6 +380,8 @@ public final class Handover {
                 long values = valuesLackedBy(peers.get(member.id()));
                 if (values != 0) {
                     lacking.add(member.name() + (values < 0 ? " has not answered" : " lacks " + values + " values"));
+                } else if (keys.keySet().stream().anyMatch(topic -> lacksKeys(member.id(), topic))) {
+                    lacking.add(member.name() + " has not confirmed all keys");
                 }
             }
             return String.join(", ", lacking);

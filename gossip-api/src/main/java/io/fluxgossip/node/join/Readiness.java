@@ -6,9 +6,11 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.StateQuery;
+import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -30,7 +33,7 @@ public final class Readiness implements Session.Observer {
     private static final long REVIEW_MILLIS = 10;
 
     /**
-     * Time after which members are asked about a topic for which nobody waits. A starting cluster is spared these
+     * Time after which members are asked about a topic without a waiting caller. A starting cluster is spared these
      * messages, and the first conditional write need not wait for them later, even if the node is cut off by then.
      */
     private static final long UNWANTED_MILLIS = 60_000;
@@ -54,12 +57,13 @@ public final class Readiness implements Session.Observer {
     private final Connections connections;
     private final Members members;
     private final Joining joining;
+    private final Inquiries inquiries;
     private final int maxLinks;
 
     /** Topics that are not ready, by name. */
     private final Map<String, Wait> waits = new LinkedHashMap<>();
 
-    /** Topics that are not open yet, and for which somebody waits already. */
+    /** Topics that are not open yet, and for which a caller waits already. */
     private final Set<String> wantedEarly = new HashSet<>();
 
     /** Peers that owe an answer. */
@@ -72,7 +76,14 @@ public final class Readiness implements Session.Observer {
 
     /** @param maxLinks connections that this node keeps: in larger clusters not all members are connected */
     public Readiness(
-            Loop loop, GossipCore core, Connections connections, Members members, Joining joining, int maxLinks) {
+            Loop loop,
+            GossipCore core,
+            Connections connections,
+            Members members,
+            Joining joining,
+            Inquiries inquiries,
+            int maxLinks) {
+        this.inquiries = inquiries;
         this.loop = loop;
         this.core = core;
         this.connections = connections;
@@ -82,7 +93,7 @@ public final class Readiness implements Session.Observer {
     }
 
     /** A topic that is not ready. */
-    private static final class Wait {
+    private final class Wait {
 
         private final String topic;
         private final Replica replica;
@@ -100,37 +111,57 @@ public final class Readiness implements Session.Observer {
 
         private final Set<NodeId> caughtUp = new HashSet<>();
 
+        /** The members whose digest is covered, although this node may lack successors of their entries. */
+        private final Set<NodeId> doubtful = new TreeSet<>();
+
+        /** Compares keys with these members. */
+        private final Inquiries.Wait keys;
+
         Wait(String topic, Replica replica, long openedMillis, Runnable ready) {
             this.topic = topic;
             this.replica = replica;
             this.openedMillis = openedMillis;
             this.ready = ready;
+            this.keys = inquiries.create(topic, Inquiry.WE_HOLD_MEMBERS, results -> {});
         }
 
         void note(NodeId member, StateQuery.Held held, long nowMillis) {
             if (held.digest() == null) {
                 ahead.remove(member);
                 caughtUp.add(member);
-            } else {
-                ahead.put(member, new Ahead(held.digest(), nowMillis));
+            } else if (!caughtUp.contains(member) && !doubtful.contains(member)) {
+                ahead.put(member, new Ahead(held.digest(), held, nowMillis));
             }
         }
 
+        /** Refused entries and expired events are not waited for, so for them a covered digest is enough. */
         void compare() {
             ahead.entrySet().removeIf(member -> {
                 boolean isCovered = replica.behind(member.getValue().held).isEmpty();
-                return isCovered && caughtUp.add(member.getKey());
+                if (isCovered) {
+                    boolean isEnough = replica.holdsEvents()
+                            || replica.lacksRefused()
+                            || member.getValue().answer.isProvenBy(replica);
+                    (isEnough ? caughtUp : doubtful).add(member.getKey());
+                }
+                return isCovered;
             });
+            if (wanted && !doubtful.isEmpty()) {
+                keys.ask(doubtful);
+                doubtful.stream().filter(keys::isSettled).forEach(caughtUp::add);
+            }
         }
 
         boolean hasAsked(NodeId member, long nowMillis) {
             Ahead answer = ahead.get(member);
-            return caughtUp.contains(member) || (answer != null && nowMillis - answer.atMillis < REPEAT_MILLIS);
+            return caughtUp.contains(member)
+                    || doubtful.contains(member)
+                    || (answer != null && nowMillis - answer.atMillis < REPEAT_MILLIS);
         }
     }
 
     /** What a member held when it was asked last. */
-    private record Ahead(Digest held, long atMillis) {}
+    private record Ahead(Digest held, StateQuery.Held answer, long atMillis) {}
 
     /**
      * A topic has been opened.
@@ -151,7 +182,10 @@ public final class Readiness implements Session.Observer {
     }
 
     public void closed(String topic) {
-        waits.remove(topic);
+        Wait wait = waits.remove(topic);
+        if (wait != null) {
+            wait.keys.end();
+        }
         wantedEarly.remove(topic);
     }
 
@@ -263,6 +297,7 @@ public final class Readiness implements Session.Observer {
             List<Wait> ready =
                     some.stream().filter(wait -> isReady(wait, connected)).toList();
             ready.forEach(wait -> waits.remove(wait.topic, wait));
+            ready.forEach(wait -> wait.keys.end());
             ready.forEach(wait -> wait.ready.run());
         }
     }

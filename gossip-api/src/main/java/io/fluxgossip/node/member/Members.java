@@ -7,6 +7,8 @@ import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.stream.ChangeFeed;
 import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.node.stream.Latest;
+import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.MemberState.Phase;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
@@ -30,7 +33,8 @@ public final class Members {
 
     private final ConcurrentSkipListMap<String, Member> members = new ConcurrentSkipListMap<>();
     private final ChangeFeed<String, Member> changes;
-    private int changed;
+    private final AtomicInteger changed = new AtomicInteger();
+    private final Subscribers revisions;
     private final MemberLog log;
     private volatile Census census = new Census(0, 0, 0, 0, 0);
 
@@ -54,6 +58,7 @@ public final class Members {
 
     public Members(NodeId self, Scheduler timers, Scheduler delivery) {
         log = new MemberLog(self, timers);
+        revisions = new Subscribers(timers, delivery);
         changes =
                 new ChangeFeed<>(false, timers, delivery, () -> members.keySet().iterator(), members::get);
     }
@@ -68,8 +73,8 @@ public final class Members {
                 new Member(memberState.member(), memberState.address(), memberState.tags(), memberState.state());
         log.changed(members.put(member.name(), member), member);
         phases.put(member.name(), memberState.phase());
-        changed++;
         census = count();
+        revise();
         changes.changed(List.of(member), Member::name);
         return member;
     }
@@ -98,11 +103,11 @@ public final class Members {
     public void forgotten(String name) {
         Member member = members.remove(name);
         phases.remove(name);
-        changed++;
         if (member != null && member.state() == MemberStatus.FAILED) {
             forgotten.add(member.address());
         }
         census = count();
+        revise();
         changes.changed(List.of(name), Function.identity());
     }
 
@@ -151,9 +156,19 @@ public final class Members {
                 .toList();
     }
 
-    /** Within the loop: goes up with each change. */
+    private void revise() {
+        changed.incrementAndGet();
+        revisions.changed();
+    }
+
+    /** Returns a number that increases after each change of a member. */
     public int changes() {
-        return changed;
+        return changed.get();
+    }
+
+    /** Emits {@link #changes()}, now and after changes. */
+    public Flux<Integer> revisions() {
+        return revisions.flux(subscriber -> new Latest<>(subscriber, revisions, changed::get));
     }
 
     /** Null if nothing is known of one that is called so. */
@@ -172,6 +187,7 @@ public final class Members {
 
     public void end() {
         changes.end();
+        revisions.end();
     }
 
     /** One subscriber of {@link GossipNode#members()}. */

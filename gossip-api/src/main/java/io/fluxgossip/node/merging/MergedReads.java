@@ -1,5 +1,6 @@
 package io.fluxgossip.node.merging;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Snapshot;
@@ -77,5 +78,10 @@ public interface MergedReads<K, V> extends ReadableTopic<K, V>, TopicDelegate {
     @Override
     default Flux<Snapshot<K, V>> converged() {
         return topic().converged();
+    }
+
+    @Override
+    default Flux<Snapshot<K, V>> converged(Ack who) {
+        return topic().converged(who);
     }
 }

@@ -8,18 +8,24 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
 
 /** Asks members whether they hold writes for which a caller waits. Used within the loop. */
 public final class Acknowledgements {
@@ -27,11 +33,12 @@ public final class Acknowledgements {
     private final Loop loop;
     private final GossipCore core;
     private final Connections connections;
+    private final Inquiries inquiries;
 
-    /** Those who wait, by timestamp, for each history. */
-    private final Map<History, TreeMap<Long, List<Wait>>> waits = new HashMap<>();
+    /** The waiting calls, by write. */
+    private final Map<Write, List<Wait>> waits = new LinkedHashMap<>();
 
-    private record History(String topic, NodeId origin) {}
+    private record Write(String topic, Version version) {}
 
     /**
      * The state of one member, as far as it is known.
@@ -40,7 +47,8 @@ public final class Acknowledgements {
      */
     record Known(Receipt receipt, Duration sinceContact) {}
 
-    public Acknowledgements(Loop loop, GossipCore core, Connections connections) {
+    public Acknowledgements(Loop loop, GossipCore core, Connections connections, Inquiries inquiries) {
+        this.inquiries = inquiries;
         this.loop = loop;
         this.core = core;
         this.connections = connections;
@@ -48,20 +56,21 @@ public final class Acknowledgements {
 
     /** One write, and what is known of each member. */
     private final class Wait {
-        private final History history;
-        private final long timestamp;
+        private final Write write;
         private final Predicate<Collection<Receipt>> isEnough;
         private final FluxSink<Map<NodeId, Known>> sink;
         private final Map<NodeId, Receipt> receipts = new TreeMap<>();
         private boolean told;
+
+        /** What ends with this wait. */
+        private final Disposable.Composite parts = Disposables.composite();
 
         Wait(
                 String topic,
                 Version version,
                 Predicate<Collection<Receipt>> isEnough,
                 FluxSink<Map<NodeId, Known>> sink) {
-            this.history = new History(topic, version.origin());
-            this.timestamp = version.timestamp();
+            this.write = new Write(topic, version);
             this.isEnough = isEnough;
             this.sink = sink;
         }
@@ -97,36 +106,76 @@ public final class Acknowledgements {
      * Asks these members whether they hold a write: emits what is known of each when that is enough, or the time is
      * over, and then whenever something else is known.
      *
+     * @param here emits when this node holds the write or its successor
      * @param isEnough asked within the loop
      */
     Flux<Map<NodeId, Known>> seek(
             String topic,
             Version version,
             Collection<Member> members,
+            Mono<Version> here,
             Predicate<Collection<Receipt>> isEnough,
             Duration longest) {
         return Flux.<Map<NodeId, Known>>create(
                         sink -> {
                             Wait wait = new Wait(topic, version, isEnough, sink);
                             sink.onDispose(() -> loop.run(() -> end(wait)));
-                            loop.run(() -> begin(wait, version, members, longest));
+                            loop.run(() -> begin(wait, members, here, longest));
                         },
                         FluxSink.OverflowStrategy.LATEST)
                 .publishOn(loop.delivery(), 1);
     }
 
-    private void begin(Wait wait, Version version, Collection<Member> members, Duration longest) {
+    private void begin(Wait wait, Collection<Member> members, Mono<Version> here, Duration longest) {
         if (loop.isClosed()) {
             wait.sink.error(new NodeClosedException(loop.id().toString()));
             return;
         }
+        if (wait.parts.isDisposed()) {
+            return;
+        }
         members.forEach(member -> wait.receipts.put(member.id(), atFirst(member)));
-        waits.computeIfAbsent(wait.history, unknown -> new TreeMap<>())
-                .computeIfAbsent(wait.timestamp, unknown -> new ArrayList<>())
-                .add(wait);
-        loop.carryOut(core.seek(loop.now(), wait.history.topic(), version, List.copyOf(wait.receipts.keySet())));
+        waits.computeIfAbsent(wait.write, first -> new ArrayList<>()).add(wait);
+        ask(wait);
+        if (isKeyUnknown(wait.write)) {
+            wait.parts.add(here.onErrorComplete().subscribe(held -> loop.submit(() -> askAgain(wait))));
+        }
         wait.tellIfEnough();
         loop.later(() -> loop.submit(wait::tell), longest.toMillis());
+    }
+
+    private void ask(Wait wait) {
+        loop.carryOut(
+                core.seek(loop.now(), wait.write.topic(), wait.write.version(), List.copyOf(wait.receipts.keySet())));
+    }
+
+    /** Without the key of a write, members cannot look for its successor. */
+    private boolean isKeyUnknown(Write write) {
+        Replica replica = core.isOpen(write.topic()) ? core.replica(write.topic()) : null;
+        return replica != null
+                && !replica.holdsEvents()
+                && replica.held().keyOf(write.version()).isEmpty();
+    }
+
+    /** This node holds the write or its successor by now, so a member does if it holds the state of this node. */
+    private void askAgain(Wait wait) {
+        if (wait.parts.isDisposed()) {
+            return;
+        }
+        if (!isKeyUnknown(wait.write)) {
+            ask(wait);
+            return;
+        }
+        Inquiries.Wait whole = inquiries.create(
+                wait.write.topic(),
+                Inquiry.MEMBER_HOLDS_OURS,
+                results -> results.receipts().forEach((member, receipt) -> {
+                    if (receipt == Receipt.HELD) {
+                        wait.note(member, receipt);
+                    }
+                }));
+        wait.parts.add(whole::end);
+        whole.ask(wait.receipts.keySet());
     }
 
     private Receipt atFirst(Member member) {
@@ -138,33 +187,23 @@ public final class Acknowledgements {
     }
 
     private void end(Wait wait) {
-        TreeMap<Long, List<Wait>> ofHistory = waits.getOrDefault(wait.history, new TreeMap<>());
-        List<Wait> ofWrite = ofHistory.getOrDefault(wait.timestamp, new ArrayList<>());
-        ofWrite.remove(wait);
-        if (ofWrite.isEmpty()) {
-            ofHistory.remove(wait.timestamp);
-        }
-        if (ofHistory.isEmpty() && waits.remove(wait.history) != null && !loop.isClosed()) {
-            core.seekNoMore(wait.history.topic(), wait.history.origin());
+        wait.parts.dispose();
+        List<Wait> ofWrite = waits.get(wait.write);
+        if (ofWrite != null && ofWrite.remove(wait) && ofWrite.isEmpty()) {
+            waits.remove(wait.write);
+            core.seekNoMore(wait.write.topic(), wait.write.version());
         }
     }
 
-    /** A member has answered: what it holds up to there speaks for all earlier writes of that history. */
+    /** A member has answered. */
     public void received(Effect.Received received) {
-        TreeMap<Long, List<Wait>> ofHistory = waits.get(new History(received.topic(), received.origin()));
-        if (ofHistory != null) {
-            all(ofHistory.headMap(received.upTo(), true))
-                    .forEach(wait -> wait.note(received.member(), received.receipt()));
-        }
+        List.copyOf(waits.getOrDefault(new Write(received.topic(), received.version()), List.of()))
+                .forEach(wait -> wait.note(received.member(), received.receipt()));
     }
 
+    /** Returns a copy, since callers that have their answer remove themselves. */
     private List<Wait> all() {
-        return waits.values().stream().flatMap(some -> all(some).stream()).toList();
-    }
-
-    /** A copy, since callers that have their answer remove themselves. */
-    private static List<Wait> all(Map<Long, List<Wait>> some) {
-        return some.values().stream().flatMap(List::stream).toList();
+        return waits.values().stream().flatMap(List::stream).toList();
     }
 
     /** A member that is suspected may still answer; one that is gone does not count any more. */
@@ -188,7 +227,7 @@ public final class Acknowledgements {
         return known == Receipt.SUSPECTED ? Receipt.NO_ANSWER : known;
     }
 
-    /** Nothing comes any more. */
+    /** The node is closed. */
     public void close() {
         List<Wait> left = all();
         waits.clear();

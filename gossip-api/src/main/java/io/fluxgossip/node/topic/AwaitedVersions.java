@@ -1,10 +1,10 @@
 package io.fluxgossip.node.topic;
 
-import io.fluxgossip.Topic;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,38 +15,42 @@ import java.util.TreeMap;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
-/** Calls that wait until this node holds a write. Used within the loop. */
+/**
+ * Calls that wait until a write has arrived at this node, or its watermark has passed the write. Used within the loop.
+ */
 public final class AwaitedVersions {
 
     private final Loop loop;
+    private final GossipCore core;
 
-    /** Those who wait, by timestamp, for each history. */
-    private final Map<History, TreeMap<Long, List<MonoSink<Version>>>> waiting = new HashMap<>();
+    /** The waiting calls, by timestamp, for each history. */
+    private final Map<History, TreeMap<Long, List<MonoSink<Boolean>>>> waiting = new HashMap<>();
 
-    private record History(Replica replica, NodeId origin) {
-        /** Whether this write is known, or all up to it. */
-        boolean holds(long timestamp) {
+    private record History(String topic, Replica replica, NodeId origin) {
+        /** Whether this write has arrived, or the watermark has passed it. */
+        boolean hasReached(long timestamp) {
             return replica.watermark(origin) >= timestamp || replica.knows(new Version(timestamp, origin));
         }
     }
 
-    public AwaitedVersions(Loop loop) {
+    public AwaitedVersions(Loop loop, GossipCore core) {
         this.loop = loop;
+        this.core = core;
     }
 
-    /** See {@link Topic#await}. */
-    Mono<Version> await(Replica replica, Version version) {
-        History history = new History(replica, version.origin());
-        return Mono.<Version>create(sink -> {
+    /** Emits whether the write itself has arrived. If not, it was superseded, and its successor may be missing. */
+    Mono<Boolean> await(String topic, Replica replica, Version version) {
+        History history = new History(topic, replica, version.origin());
+        return Mono.<Boolean>create(sink -> {
                     sink.onCancel(() -> loop.run(() -> forget(history, version, sink)));
                     loop.run(() -> add(history, version, sink));
                 })
                 .publishOn(loop.delivery());
     }
 
-    private void add(History history, Version version, MonoSink<Version> sink) {
-        if (history.holds(version.timestamp())) {
-            sink.success(version);
+    private void add(History history, Version version, MonoSink<Boolean> sink) {
+        if (history.hasReached(version.timestamp())) {
+            sink.success(hasArrived(history, version));
         } else if (loop.isClosed()) {
             sink.error(new NodeClosedException(loop.id().toString()));
         } else {
@@ -56,26 +60,33 @@ public final class AwaitedVersions {
         }
     }
 
-    private void forget(History history, Version version, MonoSink<Version> sink) {
-        TreeMap<Long, List<MonoSink<Version>>> sinks = waiting.getOrDefault(history, new TreeMap<>());
+    private boolean hasArrived(History history, Version version) {
+        Replica replica = history.replica();
+        return version.origin().equals(replica.writer())
+                || (!replica.holdsEvents() && replica.held().keyOf(version).isPresent())
+                || (core.isOpen(history.topic()) && core.holds(history.topic(), version));
+    }
+
+    private void forget(History history, Version version, MonoSink<Boolean> sink) {
+        TreeMap<Long, List<MonoSink<Boolean>>> sinks = waiting.getOrDefault(history, new TreeMap<>());
         sinks.getOrDefault(version.timestamp(), new ArrayList<>()).remove(sink);
         sinks.values().removeIf(List::isEmpty);
         waiting.values().removeIf(Map::isEmpty);
     }
 
-    /** When inputs have been taken: those go on whose write has come. Of each history the first are looked at. */
+    /** After inputs: ends the calls whose write has been reached, the oldest of each history first. */
     public void review() {
         if (waiting.isEmpty()) {
             return;
         }
-        Iterator<Map.Entry<History, TreeMap<Long, List<MonoSink<Version>>>>> all =
+        Iterator<Map.Entry<History, TreeMap<Long, List<MonoSink<Boolean>>>>> all =
                 waiting.entrySet().iterator();
         while (all.hasNext()) {
-            Map.Entry<History, TreeMap<Long, List<MonoSink<Version>>>> next = all.next();
-            TreeMap<Long, List<MonoSink<Version>>> sinks = next.getValue();
-            while (!sinks.isEmpty() && next.getKey().holds(sinks.firstKey())) {
+            Map.Entry<History, TreeMap<Long, List<MonoSink<Boolean>>>> next = all.next();
+            TreeMap<Long, List<MonoSink<Boolean>>> sinks = next.getValue();
+            while (!sinks.isEmpty() && next.getKey().hasReached(sinks.firstKey())) {
                 Version version = new Version(sinks.firstKey(), next.getKey().origin());
-                sinks.pollFirstEntry().getValue().forEach(sink -> sink.success(version));
+                sinks.pollFirstEntry().getValue().forEach(sink -> sink.success(hasArrived(next.getKey(), version)));
             }
             if (sinks.isEmpty()) {
                 all.remove();
@@ -83,9 +94,9 @@ public final class AwaitedVersions {
         }
     }
 
-    /** Nothing comes any more. */
+    /** The node is closed. */
     public void end() {
-        List<MonoSink<Version>> left = waiting.values().stream()
+        List<MonoSink<Boolean>> left = waiting.values().stream()
                 .flatMap(sinks -> sinks.values().stream())
                 .flatMap(List::stream)
                 .toList();

@@ -4,6 +4,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Agreement;
 import io.fluxgossip.Change;
 import io.fluxgossip.Explanation;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
 import io.fluxgossip.Put;
 import io.fluxgossip.Snapshot;
@@ -38,9 +39,13 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /** The implementation of {@link Topic}: reads use the store directly, writes run in the loop. */
 public final class LocalTopic<K, V> implements Topic<K, V> {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final TopicCalls calls;
     private final TopicLifecycle lifecycle;
@@ -102,7 +107,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.writes = new TopicWrites<>(calls, codec, replica, lifecycle.gate());
         this.mode = spec.config().mode();
         this.streams = new ChangeStreams<>(store, codec, merged != null, loop);
-        this.whole = new WholeTopic<>(loop, store, replica, codec, agreement);
+        this.whole = new WholeTopic<>(loop, store, replica, codec, receipts.quorums(), this::mode);
         this.switches = new Subscribers(loop.timers(), loop.delivery());
         this.windows = new Subscribers(loop.timers(), loop.delivery());
     }
@@ -205,7 +210,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Flux<Explanation> explain(Version version) {
-        return receipts.explain(version, mode().interval()).takeUntilOther(lifecycle.whenClosed());
+        return receipts.explain(version, receipts.await(replica, version), mode().interval())
+                .takeUntilOther(lifecycle.whenClosed());
     }
 
     @Override
@@ -270,7 +276,17 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Flux<Snapshot<K, V>> converged() {
-        return whole.converged();
+        return converged(Ack.all());
+    }
+
+    @Override
+    public Flux<Snapshot<K, V>> converged(Ack who) {
+        return whole.converged(Objects.requireNonNull(who, "who"));
+    }
+
+    /** Returns the age of the oldest change whose confirmation a subscriber is waiting for. */
+    public double behindMillis() {
+        return Math.max(whole.lagMillis(), agreement.lagMillis());
     }
 
     /** Within the loop, at once when it changes. */
@@ -293,19 +309,26 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return calls.switchTo(next, scope);
     }
 
+    @Override
+    public Mono<Mode> resetMode(Scope scope) {
+        return calls.resetMode(scope);
+    }
+
     /** Within the loop: the store shows it already. */
     public void changed(List<Update> updates) {
+        agreement.topicChanged();
         if (events != null) {
             events.changed();
             return;
         }
-        streams.changed(cells == null ? updates : cells.changed(updates, streams.needsPrevious()));
+        List<Update> shown = cells == null ? updates : cells.changed(updates, streams.needsPrevious());
+        streams.changed(shown);
         if (times != null) {
             updates.stream()
                     .flatMap(update -> Stream.ofNullable(update.entry()))
                     .forEach(times::applied);
         }
-        whole.changed(updates.size());
+        whole.changed(shown);
     }
 
     @Override
@@ -334,6 +357,14 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     /** Within the loop. */
     public void switched(Mode to) {
+        if (!to.equals(spec.config().mode())) {
+            LOG.info(
+                    "{}: topic '{}' uses {}, since a switch overrides the {} of its spec; resetMode ends that",
+                    calls.loop().id().name(),
+                    name(),
+                    to,
+                    spec.config().mode());
+        }
         mode = to;
         switches.changed();
     }
@@ -377,8 +408,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         }
         if (cells != null) {
             streams.changed(cells.opened(replica));
-            whole.changed(1);
         }
+        whole.opened();
     }
 
     public double duplicateShare() {

@@ -10,11 +10,13 @@ import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.Written;
+import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -123,14 +125,23 @@ public final class TopicCalls {
 
     /** Emits the mode before. */
     Mono<Mode> switchTo(Mode mode, Scope scope) {
+        return changeMode(now -> core.switchTo(now, topic, mode, scope));
+    }
+
+    /** Emits the mode before. */
+    Mono<Mode> resetMode(Scope scope) {
+        return changeMode(now -> core.resetMode(now, topic, scope));
+    }
+
+    private Mono<Mode> changeMode(LongFunction<List<Effect>> input) {
         return call(() -> {
             Mode previous = core.mode(topic);
-            loop.carryOut(core.switchTo(loop.now(), topic, mode, scope));
+            loop.carryOut(input.apply(loop.now()));
             return previous;
         });
     }
 
-    /** Somebody wants to know how many members hold what this node holds, or nobody does any more. */
+    /** The agreement of this topic has got its first subscriber, or lost its last one. */
     void watch(BooleanSupplier isWatched) {
         loop.input(now -> closed ? List.of() : core.watch(now, topic, isWatched.getAsBoolean()));
     }

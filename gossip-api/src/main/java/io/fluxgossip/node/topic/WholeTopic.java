@@ -1,46 +1,40 @@
 package io.fluxgossip.node.topic;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Snapshot;
-import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.stream.Latest;
-import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.node.stream.Moment;
+import io.fluxgossip.node.stream.Moments;
+import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Reads a topic as a whole: its keys, its values, and the streams of its states. */
 final class WholeTopic<K, V> {
 
-    private final Loop loop;
     private final Store store;
-    private final Replica replica;
     private final EntryCodec<K, V> codec;
-    private final AgreementFeed agreement;
-    private final Subscribers subscribers;
-    private final AtomicLong changes = new AtomicLong();
+    private final Moments moments;
+    private final ConvergedStates converged;
+    private final AtomicInteger subscribers = new AtomicInteger();
 
-    /** Entries and digest of one moment, not decoded yet. */
-    private record Image(Iterable<Entry> entries, Digest digest) {}
-
-    /** @param store that readers see */
-    WholeTopic(Loop loop, Store store, Replica replica, EntryCodec<K, V> codec, AgreementFeed agreement) {
-        this.loop = loop;
+    /** @param store the entries that readers see */
+    WholeTopic(Loop loop, Store store, Replica replica, EntryCodec<K, V> codec, Quorums quorums, Supplier<Mode> mode) {
         this.store = store;
-        this.replica = replica;
         this.codec = codec;
-        this.agreement = agreement;
-        this.subscribers = new Subscribers(loop.timers(), loop.delivery());
+        this.moments = new Moments(loop, store, replica);
+        this.converged = new ConvergedStates(loop, moments, store, quorums, mode);
     }
 
     /** The entries that readers see. */
@@ -68,52 +62,46 @@ final class WholeTopic<K, V> {
 
     /** See {@link ReadableTopic#states}. */
     Flux<Snapshot<K, V>> states() {
-        return subscribers
-                .<Long>flux(subscriber -> new Latest<>(subscriber, subscribers, changes::get))
-                .concatMap(
-                        change -> loop.callForSubscriber(this::image)
-                                .onErrorResume(NodeClosedException.class, end -> Mono.empty()),
-                        0)
-                .map(this::snapshot);
+        return snapshots(moments.flux());
     }
 
-    /** See {@link ReadableTopic#converged}. */
-    Flux<Snapshot<K, V>> converged() {
-        return agreement
-                .convergences()
-                .concatMap(
-                        convergence -> loop.callForSubscriber(this::convergedImage)
-                                .onErrorResume(NodeClosedException.class, end -> Mono.empty()),
-                        0)
-                .concatMapIterable(image -> image)
-                .map(this::snapshot);
+    /** See {@link ReadableTopic#converged(Ack)}. */
+    Flux<Snapshot<K, V>> converged(Ack who) {
+        return snapshots(converged.flux(who));
     }
 
-    private Image image() {
-        return new Image(store.liveEntries(), replica.digest());
+    /** Each subscriber decodes for itself, so that no two share an object. */
+    private Flux<Snapshot<K, V>> snapshots(Flux<Moment> states) {
+        return Flux.defer(() -> {
+            StateDecoder<K, V> decoder = new StateDecoder<>(codec);
+            subscribers.incrementAndGet();
+            return states.map(moment -> new Snapshot<>(decoder.decode(moment), moment.digest()))
+                    .doFinally(end -> subscribers.decrementAndGet());
+        });
     }
 
-    /** Within the loop: what all hold, unless it has changed again. */
-    private List<Image> convergedImage() {
-        return agreement.isComplete() ? List.of(image()) : List.of();
+    /** Within the loop: the topic is open in the core. */
+    void opened() {
+        moments.opened();
     }
 
-    private Snapshot<K, V> snapshot(Image image) {
-        return new Snapshot<>(codec.decodeAll(image.entries()), image.digest());
+    /** Within the loop: the store shows these updates already. */
+    void changed(List<Update> updates) {
+        converged.changed();
+        moments.changed(updates);
     }
 
-    /** Within the loop: the store shows it already. */
-    void changed(int updates) {
-        changes.addAndGet(updates);
-        subscribers.changed();
+    long lagMillis() {
+        return converged.lagMillis();
     }
 
     int subscribers() {
-        return subscribers.size();
+        return subscribers.get();
     }
 
-    /** Subscribers get what is there, and complete. */
+    /** Subscribers receive the last state, and complete. */
     void end() {
-        subscribers.end();
+        converged.end();
+        moments.end();
     }
 }

@@ -10,6 +10,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
 import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
@@ -17,6 +18,7 @@ import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.topic.Acknowledgements.Known;
+import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,14 +39,37 @@ public record WriteReceipts(
         Members members,
         Joining joining,
         AwaitedVersions awaited,
+        Quorums quorums,
         String topic) {
 
-    /** Who is asked for an explanation has said something by then, or is taken to say nothing. */
+    /** Time after which a member counts as not answering. */
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     /** See {@link Topic#await}. */
     Mono<Version> await(Replica replica, Version version) {
-        return awaited.await(replica, version);
+        return awaited.await(topic, replica, version)
+                .flatMap(hasArrived -> hasArrived ? Mono.empty() : whenSuccessorIsHeld(replica, version))
+                .thenReturn(version);
+    }
+
+    /**
+     * The key of a write that never arrived is unknown, so this node catches up with all that its writer holds, or with
+     * all members if the writer is gone or does not answer. An event has no successor.
+     */
+    private Mono<Void> whenSuccessorIsHeld(Replica replica, Version version) {
+        Mono<Void> closed = members.revisions()
+                .then(Mono.error(() -> new NodeClosedException(loop.id().toString())));
+        if (replica.holdsEvents()) {
+            return closed;
+        }
+        Ack writer = Ack.members(member -> member.id().equals(version.origin()));
+        boolean isWriterUp =
+                members.present().stream().anyMatch(member -> member.id().equals(version.origin()));
+        return Mono.firstWithSignal(
+                quorums.reach(Inquiry.WE_HOLD_MEMBERS, writer, null),
+                Mono.delay(isWriterUp ? ANSWER : Duration.ZERO, loop.timers())
+                        .then(quorums.reach(Inquiry.WE_HOLD_MEMBERS, Ack.holders(), null)),
+                closed);
     }
 
     /**
@@ -66,15 +91,11 @@ public record WriteReceipts(
         });
     }
 
-    /** The other members; those that have failed among them while this node may be the one that is cut off. */
-    private List<Member> required() {
-        return joining.cutOff() > 0 ? members.failed() : members.present();
-    }
-
     private Mono<Held> whenHeldBy(
             Version version, Ack wanted, int unknown, Mono<Version> here, long sinceMillis, Duration within) {
         AckParts condition = Access.parts(wanted, AckParts.class);
-        List<Member> counted = required().stream().filter(condition.counts()).toList();
+        List<Member> counted =
+                quorums.required().stream().filter(condition.counts()).toList();
         if (!condition.concernsAnybody(counted.size())) {
             return Mono.error(heldByNobody(notAsked(version, failed(condition), 0), condition));
         }
@@ -84,14 +105,17 @@ public record WriteReceipts(
                                 topic,
                                 version,
                                 counted,
+                                Mono.just(own),
                                 receipts -> condition.isDecided(receipts, unknown),
                                 within.minusMillis(loop.now() - sinceMillis))
                         .next())
                 .map(known -> {
+                    known.values().removeIf(member -> !condition.countsWith(member.receipt()));
                     Held held = held(version, known, loop.now() - sinceMillis);
                     if (!condition.isMet(receipts(known), unknown)) {
                         throw notHeld(held, wanted);
                     }
+                    quorums.checkMajority(wanted, receipts(known));
                     return held;
                 })
                 .onErrorMap(
@@ -140,7 +164,7 @@ public record WriteReceipts(
         return new Held(version, by, missing, Duration.ofMillis(tookMillis));
     }
 
-    /** Not even here, so nobody was asked. */
+    /** This node lacks the write itself, so no member was asked. */
     private Held nowhere(Version version, Collection<Member> counted, long tookMillis) {
         Map<String, Receipt> missing = new TreeMap<>(Map.of(loop.id().name(), Receipt.BEHIND));
         counted.forEach(member -> missing.put(member.name(), Receipt.NO_ANSWER));
@@ -150,20 +174,21 @@ public record WriteReceipts(
     /**
      * See {@link Topic#explain}.
      *
+     * @param here emits when this node holds the write
      * @param interval between two rounds
      */
-    Flux<Explanation> explain(Version version, Duration interval) {
+    Flux<Explanation> explain(Version version, Mono<Version> here, Duration interval) {
         return Flux.defer(() -> {
             Mono<Explanation> meanwhile = joining.whenAllAreKnown()
                     .then(Mono.<Explanation>empty())
                     .timeout(ANSWER, Mono.fromSupplier(() -> unreached(version, interval)), loop.timers());
-            return meanwhile.concatWith(joining.whenAllAreKnown().thenMany(asked(version, interval)));
+            return meanwhile.concatWith(joining.whenAllAreKnown().thenMany(asked(version, here, interval)));
         });
     }
 
-    private Flux<Explanation> asked(Version version, Duration interval) {
+    private Flux<Explanation> asked(Version version, Mono<Version> here, Duration interval) {
         return Flux.defer(() -> acknowledgements
-                .seek(topic, version, required(), WriteReceipts::haveAllAnswered, ANSWER)
+                .seek(topic, version, quorums.required(), here, WriteReceipts::haveAllAnswered, ANSWER)
                 .map(known -> explanation(version, known, interval))
                 .distinctUntilChanged(Explanation::members, WriteReceipts::areSame)
                 .takeUntil(Explanation::isHeldByAll));

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.context;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
@@ -47,6 +48,8 @@ public sealed interface Effect {
         void refused(Refused refused);
 
         void received(Received received);
+
+        void inquired(Inquired inquired);
     }
 
     /**
@@ -185,8 +188,20 @@ public sealed interface Effect {
         }
     }
 
-    /** A member has answered whether it holds a history up to this write, after {@link GossipCore#seek}. */
-    record Received(NodeId member, String topic, NodeId origin, long upTo, Receipt receipt) implements Effect {
+    /**
+     * The result so far of {@link GossipCore#inquire} with one member.
+     *
+     * @param ticket the result applies to the calls with this ticket and with lower ones
+     */
+    record Inquired(NodeId member, String topic, Inquiry inquiry, long ticket, Receipt receipt) implements Effect {
+        @Override
+        public void on(Handler handler) {
+            handler.inquired(this);
+        }
+    }
+
+    /** A member has answered whether it holds this write, after {@link GossipCore#seek}. */
+    record Received(NodeId member, String topic, Version version, Receipt receipt) implements Effect {
         @Override
         public void on(Handler handler) {
             handler.received(this);

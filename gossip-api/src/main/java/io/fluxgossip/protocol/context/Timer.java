@@ -48,6 +48,8 @@ public sealed interface Timer {
         void retry(Retry timer);
 
         void receiptReview(ReceiptReview timer);
+
+        void inquiryReview(InquiryReview timer);
     }
 
     /**
@@ -225,6 +227,14 @@ public sealed interface Timer {
         @Override
         public void on(Handler handler) {
             handler.receiptReview(this);
+        }
+    }
+
+    /** Time to repeat questions about whole states. */
+    record InquiryReview(long dueMillis) implements Timer {
+        @Override
+        public void on(Handler handler) {
+            handler.inquiryReview(this);
         }
     }
 }

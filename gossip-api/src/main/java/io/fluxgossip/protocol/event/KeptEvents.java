@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.event;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.ExpiryTimers;
@@ -45,6 +46,7 @@ public final class KeptEvents {
     private final Replica replica;
     private final Peers peers;
     private final Senders senders;
+    private final ReceivedEvents received = new ReceivedEvents();
 
     /** Events by the period in which they end. */
     private final TreeMap<Long, List<Entry>> ends = new TreeMap<>();
@@ -60,6 +62,12 @@ public final class KeptEvents {
         this.peers = peers;
         this.senders = new Senders(replica);
         this.timers = new ExpiryTimers(context, topic.name());
+    }
+
+    /** Whether the event with this version has arrived with its payload. It may have expired since. */
+    public boolean hasReceived(Version version) {
+        Entry held = replica.find(version);
+        return (held != null && !held.isTombstone()) || received.contains(version);
     }
 
     public Senders senders() {
@@ -95,6 +103,7 @@ public final class KeptEvents {
                             + "': an entry that is no event was removed; that node may have opened the topic as another"
                             + " kind"));
         } else if (!entry.isTombstone()) {
+            received.add(entry);
             schedule(entry, lease.endMillis());
         } else {
             if (senders.isWaiting(entry)) {

@@ -61,6 +61,9 @@ public record Receiver(
         @Override
         public List<DigestRequest> prune(Message.Prune prune) {
             pushes.prune(peer, link, prune);
+            if (prune.closed()) {
+                receipts.inquiries().closedAt(peer, prune.topic());
+            }
             return List.of();
         }
 
@@ -90,6 +93,9 @@ public record Receiver(
 
         @Override
         public List<DigestRequest> answer(Message.Answer answer) {
+            if (link != null) {
+                receipts.inquiries().exchanged(peer, link.exchange().requests(), answer);
+            }
             return answers.receive(peer, link, answer);
         }
 

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
@@ -73,8 +74,7 @@ public record Repairs(CoreContext context, ExchangeSender exchanges, StateFetche
     // Comparing
 
     private void begin(PeerLink link, OpenTopic topic, Check check, Told told) {
-        SketchKey key =
-                new SketchKey(context.chance().nextLong(), context.chance().nextLong());
+        SketchKey key = newKey();
         long upTo = Math.min(topic.replica().peerStates().sharedUpTo(told.digest()), context.latest());
         StateSketching sketch = new StateSketching(topic.name(), key, upTo, topic.replica());
         check.begin(sketch);
@@ -123,13 +123,26 @@ public record Repairs(CoreContext context, ExchangeSender exchanges, StateFetche
 
     /** A peer has sent its whole state, and these were not in it: whether they count is for the peer to say. */
     void offer(PeerLink link, OpenTopic topic, List<Entry> lacking) {
-        SketchKey key =
-                new SketchKey(context.chance().nextLong(), context.chance().nextLong());
+        SketchKey key = newKey();
         HashedOrigins origins = new HashedOrigins(key, topic.replica());
         List<HashedVersion> offered = lacking.stream()
                 .map(entry -> origins.version(entry.origin(), entry.timestamp()))
                 .toList();
         link.states().of(topic.name()).ask(topic.name(), key, List.of(), offered);
+    }
+
+    /** Requests writes by version, as many as fit into one request, unless such a request is waiting already. */
+    void request(PeerLink link, OpenTopic topic, List<Version> versions) {
+        if (versions.isEmpty() || link.states().of(topic.name()).nextRequest() != null) {
+            return;
+        }
+        SketchKey key = newKey();
+        HashedOrigins origins = new HashedOrigins(key, topic.replica());
+        List<HashedVersion> wanted = versions.stream()
+                .limit(DigestRequest.Writes.MOST)
+                .map(version -> origins.version(version.origin(), version.timestamp()))
+                .toList();
+        link.states().of(topic.name()).ask(topic.name(), key, wanted, List.of());
     }
 
     /** A peer offers writes that this node lacks. */
@@ -146,5 +159,9 @@ public record Repairs(CoreContext context, ExchangeSender exchanges, StateFetche
             found.delta().runs().forEach(run -> rest.remove(origins.version(run.origin(), run.upTo())));
             check.ask(topic.name(), asked.key(), rest, List.of());
         }
+    }
+
+    private SketchKey newKey() {
+        return new SketchKey(context.chance().nextLong(), context.chance().nextLong());
     }
 }

@@ -89,6 +89,9 @@ public final class RunApplier {
             }
         }
         report(topic, updates);
+        if (updates.isEmpty() && known.size() < delta.runs().size() && !topic.isBuiltIn()) {
+            context.add(new Effect.Changed(topic.name(), List.of())); // the digest has advanced, and snapshots show it
+        }
         return known;
     }
 

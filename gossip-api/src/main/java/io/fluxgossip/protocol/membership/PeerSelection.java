@@ -27,7 +27,7 @@ public final class PeerSelection {
     /** After so long without any event, a cluster is quiet. */
     private static final long REST_AFTER_MILLIS = 5_000;
 
-    /** The time between two exchanges that a node starts in a quiet cluster. */
+    /** In a quiet cluster, the time between two exchanges with the successor, or with one set of holders. */
     public static final long REST_MILLIS = 5_000;
 
     /** The connections of this node. */
@@ -54,7 +54,7 @@ public final class PeerSelection {
     }
 
     /**
-     * The next member by name. In a quiet cluster each node only asks its successor, every {@link #REST_MILLIS}: all
+     * The next member by name. In a quiet cluster each node probes its successor every {@link #REST_MILLIS}: all
      * members have different successors, so each one is asked equally often. Null if there is no other member.
      */
     @Nullable

@@ -139,4 +139,14 @@ public final class MergedStore implements Store {
             return all.iterator();
         };
     }
+
+    /** The updates of a merging topic name keys only, since merging is left to the reader. */
+    @Override
+    public Results results() {
+        HashTrie<Bytes, MergedKey> keys = image.keys;
+        return update -> {
+            MergedKey merged = keys.get(update.key());
+            return merged == null ? null : merged.entry();
+        };
+    }
 }

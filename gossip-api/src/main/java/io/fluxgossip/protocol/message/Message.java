@@ -5,6 +5,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A message from one node to another. A closed family: a new kind does not compile until every reader handles it. */
 public sealed interface Message {
@@ -170,16 +171,39 @@ public sealed interface Message {
     }
 
     /**
-     * "Tell me whether you hold this history up to here, and when you do."
+     * Asks a member whether it holds a history up to a timestamp, and the listed writes or newer ones of their keys.
+     * Nodes of c2d4ab5 and 87228bc read the first four components only.
      *
      * @param number of the question, 1 or more, which its answers repeat
-     * @param upTo a timestamp
+     * @param origin of the history; the asking node if {@code upTo} is 0
+     * @param upTo a timestamp; 0 to ask about keys alone
+     * @param ranges keys to compare instead of listed writes; null for none
+     * @param target the member to which the receiver forwards the question; null if it is for the receiver
      */
-    record ReceiptRequest(long number, String topic, NodeId origin, long upTo) implements Notice {
+    record ReceiptRequest(
+            long number,
+            String topic,
+            NodeId origin,
+            long upTo,
+            List<HashedWrite> writes,
+            @Nullable KeyRanges ranges,
+            @Nullable NodeId target)
+            implements Notice {
         public ReceiptRequest {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(origin, "origin");
+            writes = List.copyOf(writes);
             checkNumber(number);
+        }
+
+        /** Asks about the watermark alone. */
+        public ReceiptRequest(long number, String topic, NodeId origin, long upTo) {
+            this(number, topic, origin, upTo, List.of(), null, null);
+        }
+
+        /** Returns this question with another number and target. */
+        public ReceiptRequest routed(long asNumber, @Nullable NodeId toTarget) {
+            return new ReceiptRequest(asNumber, topic, origin, upTo, writes, ranges, toTarget);
         }
 
         @Override
@@ -193,11 +217,23 @@ public sealed interface Message {
      *
      * @param number of the question
      * @param held how far that history is held if it is not held up to there, a timestamp; 0 otherwise
+     * @param keys null if the member has checked its watermark alone, or no replica at all
+     * @param relayed whether the sender forwards the answer of the question's target
      */
-    record ReceiptAnswer(long number, Receipt receipt, long held) implements Notice {
+    record ReceiptAnswer(
+            long number,
+            Receipt receipt,
+            long held,
+            @Nullable KeyFindings keys,
+            boolean relayed) implements Notice {
         public ReceiptAnswer {
             Objects.requireNonNull(receipt, "receipt");
             checkNumber(number);
+        }
+
+        /** Answers about the watermark alone. */
+        public ReceiptAnswer(long number, Receipt receipt, long held) {
+            this(number, receipt, held, null, false);
         }
 
         @Override

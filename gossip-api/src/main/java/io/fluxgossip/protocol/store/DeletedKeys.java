@@ -1,5 +1,7 @@
 package io.fluxgossip.protocol.store;
 
+import io.fluxgossip.protocol.message.KeyRanges;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,10 @@ final class DeletedKeys {
 
     private static final int PART_BITS = 6;
 
-    /** By the first bits of the hash; null where nothing was deleted. */
+    /** Number of key positions in one table. */
+    private static final long PART_WIDTH = KeyRanges.POSITIONS >>> PART_BITS;
+
+    /** By the first bits of the key's position; null where nothing was deleted. */
     private final @Nullable Part[] parts = new @Nullable Part[1 << PART_BITS];
 
     private int size;
@@ -20,7 +25,19 @@ final class DeletedKeys {
     }
 
     private static int placeOf(long keyHash) {
-        return (int) (keyHash >>> (Long.SIZE - PART_BITS));
+        return (int) (KeyRanges.positionOf(keyHash) / PART_WIDTH);
+    }
+
+    /** Reads the key hashes of the tables that overlap a range of positions; {@code to} is exclusive. */
+    void readParts(long from, long to, LongConsumer reader) {
+        for (int place = (int) (from / PART_WIDTH); place * PART_WIDTH < to; place++) {
+            Part part = parts[place];
+            for (int slot = 0; part != null && slot < part.hashes.length; slot++) {
+                if (part.histories[slot] != null) {
+                    reader.accept(part.hashes[slot]);
+                }
+            }
+        }
     }
 
     /** The history in which the key was deleted, as far as that is remembered. */

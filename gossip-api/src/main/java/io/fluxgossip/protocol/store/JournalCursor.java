@@ -21,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,12 @@ public final class JournalCursor implements PieceReader {
 
     /** How much of each history the journal has taken. */
     private final Map<NodeId, Long> kept = new HashMap<>();
+
+    /** Number of pieces that were not cut, so that each contained all that the journal lacked. */
+    private long completePieces;
+
+    /** Number of these pieces that the journal has stored. */
+    private long completePiecesKept;
 
     /**
      * The last value of each key that has ended since the journal was written, by the hash of the key. If nothing is
@@ -114,8 +121,30 @@ public final class JournalCursor implements PieceReader {
         return !gone.isEmpty();
     }
 
-    /** The journal has taken the last piece. */
+    /**
+     * An entry was applied. If a repair has put it before the position of this cursor, its history is written again.
+     */
+    public void applied(Update update) {
+        Entry entry = update.entry();
+        Entry previous = update.previous();
+        if (entry != null && (previous == null || !previous.isSameWriteAs(entry))) {
+            ReceivedRanges ranges = told.get(entry.origin());
+            if (ranges != null && ranges.covers(entry.timestamp())) {
+                told.remove(entry.origin());
+                kept.remove(entry.origin());
+            }
+        }
+    }
+
+    /** Returns a condition that holds as soon as the journal has all that the replica holds now, or newer writes. */
+    public BooleanSupplier caughtUpWithNow() {
+        long before = completePieces;
+        return () -> completePiecesKept > before;
+    }
+
+    /** The journal has stored the piece that was created last. */
     public void taken() {
+        completePiecesKept = completePieces;
         told.forEach((origin, ranges) -> kept.put(origin, ranges.knownUpTo()));
     }
 
@@ -134,6 +163,7 @@ public final class JournalCursor implements PieceReader {
             History history = replica.historyToTell(origin);
             all = all && (history == null || cut(history, budget, runs, beyondGaps));
         }
+        completePieces += all ? 1 : 0;
         if (all && beyondGaps.isEmpty()) {
             takeGone(beyondGaps);
         }

@@ -22,6 +22,7 @@ final class KeyIndex {
     private final DeletedKeys deletedKeys = new DeletedKeys();
     private final Superseded superseded = new Superseded();
 
+    private final WrittenKeys written = new WrittenKeys();
     private final GcWatermark gc = new GcWatermark();
     private final RunningFingerprint fingerprint;
     private final Histories histories;
@@ -48,6 +49,14 @@ final class KeyIndex {
 
     Histories histories() {
         return histories;
+    }
+
+    DeletedKeys deletedKeys() {
+        return deletedKeys;
+    }
+
+    WrittenKeys written() {
+        return written;
     }
 
     Superseded superseded() {
@@ -106,17 +115,19 @@ final class KeyIndex {
     /** A write takes the place of what is held of its key. */
     Update put(Entry entry, History history) {
         Entry held = entries.put(entry);
+        long keyHash = entry.key().longHash();
+        written.add(keyHash);
         if (held != null) {
             History old = retract(held, history);
-            supersede(old, held.timestamp(), history, entry.timestamp());
+            supersede(keyHash, old, held.timestamp(), history, entry.timestamp());
         } else if (dormant > 0) {
-            replaceDormant(entry.key().longHash(), history, entry.timestamp());
+            replaceDormant(keyHash, history, entry.timestamp());
         }
         history.add(entry);
         fingerprint.addToState(shareOf(history, entry.timestamp()));
         count(held, entry);
         if (histories.lacksRefused()) {
-            histories.noteWritten(entry.key().longHash(), entry.version());
+            histories.noteWritten(keyHash, entry.version());
         }
         return Update.of(entry, held);
     }
@@ -127,13 +138,13 @@ final class KeyIndex {
         if (old != null) {
             long timestamp = deletedKeys.timestampOf(keyHash);
             dropDormant(keyHash, timestamp, old);
-            supersede(old, timestamp, later, laterTimestamp);
+            supersede(keyHash, old, timestamp, later, laterTimestamp);
         }
     }
 
     /** A write that does not count any more, and the one that is about to be added to its history in its place. */
-    private void supersede(History old, long timestamp, History later, long laterTimestamp) {
-        superseded.add(old, timestamp, later, laterTimestamp);
+    private void supersede(long keyHash, History old, long timestamp, History later, long laterTimestamp) {
+        superseded.add(keyHash, old, timestamp, later, laterTimestamp);
         if (old != later) {
             histories.retireIfOver(old);
         }
@@ -191,7 +202,8 @@ final class KeyIndex {
     }
 
     /** The delete that is remembered without its key; null if there is none. */
-    private @Nullable Version deletionOf(long keyHash) {
+    @Nullable
+    Version deletionOf(long keyHash) {
         History history = deletedKeys.historyOf(keyHash);
         return history == null ? null : new Version(deletedKeys.timestampOf(keyHash), history.origin());
     }
@@ -239,6 +251,7 @@ final class KeyIndex {
         History before = deletedKeys.historyOf(old.keyHash());
         if (before != null) {
             dropDormant(old.keyHash(), old.timestamp(), before);
+            written.add(old.keyHash());
             remember(old.keyHash(), timestamp, history);
         }
     }
@@ -266,8 +279,9 @@ final class KeyIndex {
         Entry held = entries.find(told.keyHash());
         replaceDormant(told.keyHash(), history, told.timestamp());
         if (held != null) {
-            supersede(takeOut(held), held.timestamp(), history, told.timestamp());
+            supersede(told.keyHash(), takeOut(held), held.timestamp(), history, told.timestamp());
         }
+        written.add(told.keyHash());
         remember(told.keyHash(), told.timestamp(), history);
         histories.noteWritten(told.keyHash(), new Version(told.timestamp(), history.origin()));
         return held == null ? null : Update.deleted(held);

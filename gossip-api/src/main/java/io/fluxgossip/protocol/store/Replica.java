@@ -132,6 +132,11 @@ public final class Replica implements Store {
         return peerStates;
     }
 
+    /** The writes that are held, by key. */
+    public HeldWrites held() {
+        return new HeldWrites(keyIndex);
+    }
+
     /** Whether this very entry is held; the same write may have come, gone, and come again with another lease. */
     public boolean holds(Entry entry) {
         return entry.equals(get(entry.key()));

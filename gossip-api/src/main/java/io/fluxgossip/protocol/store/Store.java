@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.protocol.context.Update;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,4 +29,16 @@ public interface Store {
 
     /** The entries that have a value, as they are at this moment of the node's loop; to be read at any time. */
     Iterable<Entry> liveEntries();
+
+    /** Finds the entry that the last update of a key has left; null if it has left none. */
+    @FunctionalInterface
+    interface Results {
+        @Nullable
+        Entry of(Update last);
+    }
+
+    /** The results of updates as they are at this moment of the node's loop; to be read at any time. */
+    default Results results() {
+        return Update::entry;
+    }
 }

@@ -1,6 +1,8 @@
 package io.fluxgossip.protocol.store;
 
+import io.fluxgossip.model.Version;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +13,12 @@ final class Superseded {
 
     private static final int INITIAL_CAPACITY = 16;
 
-    /** So many are remembered. */
+    /** Number of superseded writes that are remembered. */
     static final int MAX_VERSIONS = 1 << 14;
 
     private @Nullable History[] histories = {};
     private long[] timestamps = {};
+    private long[] keyHashes = {};
     private @Nullable History[] laterHistories = {};
     private long[] laterTimestamps = {};
 
@@ -29,7 +32,7 @@ final class Superseded {
         void read(History history, long timestamp, History laterHistory, long laterTimestamp);
     }
 
-    void add(History history, long timestamp, History laterHistory, long laterTimestamp) {
+    void add(long keyHash, History history, long timestamp, History laterHistory, long laterTimestamp) {
         if (next == timestamps.length) {
             if (next < MAX_VERSIONS) {
                 resize(Math.max(INITIAL_CAPACITY, 2 * next));
@@ -37,6 +40,7 @@ final class Superseded {
                 next = 0;
             }
         }
+        keyHashes[next] = keyHash;
         histories[next] = history;
         timestamps[next] = timestamp;
         laterHistories[next] = laterHistory;
@@ -45,7 +49,22 @@ final class Superseded {
         size = Math.max(size, next);
     }
 
+    /** Returns the hash of the key of a superseded write, if that is remembered. Searches the newest first. */
+    OptionalLong keyOf(Version version) {
+        for (int back = 1; back <= size; back++) {
+            int place = Math.floorMod(next - back, size);
+            History history = histories[place];
+            if (timestamps[place] == version.timestamp()
+                    && history != null
+                    && history.origin().equals(version.origin())) {
+                return OptionalLong.of(keyHashes[place]);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
     private void resize(int room) {
+        keyHashes = Arrays.copyOf(keyHashes, room);
         histories = Arrays.copyOf(histories, room);
         timestamps = Arrays.copyOf(timestamps, room);
         laterHistories = Arrays.copyOf(laterHistories, room);

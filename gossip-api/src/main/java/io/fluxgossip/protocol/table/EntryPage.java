@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.table;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.KeyRanges;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Iterator;
@@ -29,9 +30,6 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
 
     /** No slot. */
     private static final int NONE = -1;
-
-    /** 2^32 by the golden ratio. */
-    private static final int FIBONACCI = 0x9E3779B9;
 
     /** In a slot whose entry was removed: a slot that is free would end the search for those behind it. */
     private static final Entry REMOVED =
@@ -125,13 +123,13 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
 
     // Places
 
-    /** Multiplicative hashing (Knuth, section 6.4): the first bits are the page, the next ones the slot. */
+    /** The position of a key: the first bits are the page, the next ones the slot. */
     static int hash(Bytes key) {
         return hash(key.longHash());
     }
 
     static int hash(long keyHash) {
-        return (int) (keyHash >>> Integer.SIZE) * FIBONACCI;
+        return (int) KeyRanges.positionOf(keyHash);
     }
 
     private int home(int hash) {

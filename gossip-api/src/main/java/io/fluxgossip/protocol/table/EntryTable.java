@@ -2,8 +2,10 @@ package io.fluxgossip.protocol.table;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.protocol.message.KeyRanges;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -146,5 +148,16 @@ public final class EntryTable implements Iterable<Entry> {
         PageDirectory<EntryPage> then = pages.copy();
         images++;
         return () -> entries(then).iterator();
+    }
+
+    /** Reads the pages that overlap a range of {@linkplain KeyRanges#positionOf positions}; {@code to} is exclusive. */
+    public void readPages(long from, long to, Consumer<Entry> reader) {
+        long position = from;
+        while (position < to) {
+            EntryPage page = pages.get((int) position);
+            page.forEach(reader);
+            long width = KeyRanges.POSITIONS >>> page.depth();
+            position += width - position % width;
+        }
     }
 }

@@ -1,8 +1,12 @@
 package io.fluxgossip.protocol.table;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,36 @@ public final class HashTrie<K extends Comparable<K>, V> {
     public K difference(HashTrie<K, V> other, @Nullable K behind) {
         Leaf<K, V> found = difference(root, other.root, 0, behind == null ? null : new Leaf<>(behind, null));
         return found == null ? null : found.key;
+    }
+
+    /** Calls the action with each key for which the other map has something else. Shared parts are skipped. */
+    public void forEachDifference(HashTrie<K, V> other, Consumer<K> action) {
+        if (size() == 0) {
+            other.forEach((key, value) -> action.accept(key));
+            return;
+        }
+        for (K key = difference(other, null); key != null; key = difference(other, key)) {
+            action.accept(key);
+        }
+    }
+
+    /** Returns the values in the order of their keys. */
+    public Stream<V> values() {
+        List<Bucket<K, V>> buckets = new ArrayList<>();
+        addBuckets(root, buckets);
+        return buckets.stream()
+                .flatMap(bucket -> Arrays.stream(bucket.leaves))
+                .map(leaf -> Objects.requireNonNull(leaf.value));
+    }
+
+    private static <K extends Comparable<K>, V> void addBuckets(Node<K, V> node, List<Bucket<K, V>> buckets) {
+        if (node instanceof Branch<K, V> branch) {
+            for (Node<K, V> part : branch.parts) {
+                addBuckets(part, buckets);
+            }
+        } else {
+            buckets.add((Bucket<K, V>) node);
+        }
     }
 
     /** All keys and their values, in their order. */

@@ -8,9 +8,11 @@ import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Rights.Access;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.Timer;
@@ -19,6 +21,7 @@ import io.fluxgossip.protocol.event.KeptEvents;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
@@ -64,6 +67,9 @@ public final class OpenTopic {
     private @Nullable JournalCursor journal;
 
     private Mode mode;
+
+    /** The time of the last switch of the mode if that was for this node alone; 0 otherwise. */
+    private long localSwitchMillis;
 
     private boolean roomReviewArmed;
     private int looksForRoom;
@@ -121,13 +127,43 @@ public final class OpenTopic {
         return cursor;
     }
 
-    /** How much of a history is held, for those who ask: where writes wait for the disk, what is on it. */
+    /** Returns the journal if a write counts as held only when it is stored there; null otherwise. */
+    public @Nullable JournalCursor requiredJournal() {
+        Fsync fsync = config.fsync();
+        return fsync != null && fsync.isEachWrite() ? journal : null;
+    }
+
+    /** Returns the watermark for receipts: that of the {@linkplain #requiredJournal journal}, if it is lower. */
     public long heldUpTo(NodeId origin) {
         long held = replica.watermark(origin);
-        Fsync fsync = config.fsync();
-        return journal == null || fsync == null || !fsync.isEachWrite()
-                ? held
-                : Math.min(held, journal.keptUpTo(origin));
+        JournalCursor required = requiredJournal();
+        return required == null ? held : Math.min(held, required.keptUpTo(origin));
+    }
+
+    /** Whether this node holds a write or a newer one of its key in memory, or has received it if it is an event. */
+    public boolean holds(HashedWrite write) {
+        if (events != null) {
+            return events.hasReceived(write.version());
+        }
+        return write.keyHash() == HashedWrite.UNKNOWN_KEY
+                ? replica.knows(write.version())
+                : replica.held().holds(write);
+    }
+
+    /** Returns why this node lacks a write that a peer holds. */
+    public Receipt whyLacking(HashedWrite write, NodeId peer) {
+        Version version = write.version();
+        if (!mayWrite(peer)) {
+            return Receipt.FORBIDDEN;
+        }
+        boolean isMissedEvent = events != null && replica.watermark(version.origin()) >= version.timestamp();
+        if (isMissedEvent || replica.held().hasRefused(write)) {
+            return Receipt.FULL;
+        }
+        if (version.timestamp() > context.latest()) {
+            return Receipt.FUTURE;
+        }
+        return replica.hasGap(version.origin()) ? Receipt.GAP : Receipt.BEHIND;
     }
 
     /** Others than before are there. */
@@ -246,6 +282,14 @@ public final class OpenTopic {
         return mode;
     }
 
+    public long localSwitchMillis() {
+        return localSwitchMillis;
+    }
+
+    public void setLocalSwitchMillis(long millis) {
+        localSwitchMillis = millis;
+    }
+
     public void switchTo(Mode next) {
         mode = next;
         adaptiveWindow.reset();
@@ -298,6 +342,9 @@ public final class OpenTopic {
             Entry entry = update.entry();
             if (entry != null && entry.isTombstone() && replica.holds(entry)) {
                 tombstones.buried(entry);
+            }
+            if (journal != null) {
+                journal.applied(update);
             }
             expiries.changed(update);
             owned.changed(update);

@@ -67,8 +67,10 @@ class ReceiptAnswersTest {
         Message.Push first = cores.writeAtA("k", "v");
         Message.Push second = cores.writeAtA("l", "v");
         cores.hearAtB(first);
-        Message.ReceiptRequest question = sent(seek(second), Message.ReceiptRequest.class);
+        cores.coreA.write(TwoCores.NOW, TwoCores.TOPIC, Bytes.utf8("keeps the link busy"), Bytes.utf8("v"));
+        seek(second);
         seek(first);
+        Message.ReceiptRequest question = sent(cores.coreA.ready(TwoCores.NOW, cores.b), Message.ReceiptRequest.class);
         Message.ReceiptAnswer answer = sent(cores.hearAtB(question), Message.ReceiptAnswer.class);
         assertThat(cores.coreA.receive(TwoCores.NOW, cores.b, answer))
                 .containsExactly(received(end(first), Receipt.HELD), received(end(second), Receipt.BEHIND));
@@ -87,7 +89,7 @@ class ReceiptAnswersTest {
     }
 
     private Effect received(long upTo, Receipt receipt) {
-        return new Effect.Received(cores.b, TwoCores.TOPIC, cores.a, upTo, receipt);
+        return new Effect.Received(cores.b, TwoCores.TOPIC, new Version(upTo, cores.a), receipt);
     }
 
     private static <T> T sent(List<Effect> effects, Class<T> type) {

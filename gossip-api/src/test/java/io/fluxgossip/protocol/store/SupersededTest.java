@@ -29,8 +29,8 @@ class SupersededTest {
     @Test
     void aWriteIsRememberedWithTheOneThatTookItsPlace() {
         Superseded superseded = new Superseded();
-        superseded.add(A, 1, B, 4);
-        superseded.add(B, 2, B, 3);
+        superseded.add(0, A, 1, B, 4);
+        superseded.add(0, B, 2, B, 3);
         assertThat(all(superseded)).containsExactlyInAnyOrder(new Pair(A, 1, B, 4), new Pair(B, 2, B, 3));
     }
 
@@ -39,7 +39,7 @@ class SupersededTest {
             ints = {0, 1, 17, Superseded.MAX_VERSIONS, Superseded.MAX_VERSIONS + 1, 2 * Superseded.MAX_VERSIONS + 100})
     void theOldestGiveWayToTheNewest(int added) {
         Superseded superseded = new Superseded();
-        LongStream.rangeClosed(1, added).forEach(timestamp -> superseded.add(A, timestamp, B, timestamp + 1));
+        LongStream.rangeClosed(1, added).forEach(timestamp -> superseded.add(0, A, timestamp, B, timestamp + 1));
         long oldest = Math.max(1, added - Superseded.MAX_VERSIONS + 1);
         assertThat(all(superseded).stream().map(Pair::timestamp).sorted())
                 .containsExactlyElementsOf(

@@ -2,11 +2,15 @@ package io.fluxgossip.rsocket.wire;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.KeyFindings;
+import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Format of the question whether a node holds a history up to a timestamp, and of its answer. */
+/** Format of the question whether a node holds writes, and of its answer. */
 final class ReceiptFormat {
 
     private static final int NUMBER = 1 << Tags.SHIFT | Tags.VARINT;
@@ -15,9 +19,14 @@ final class ReceiptFormat {
     private static final int NAME = 3 << Tags.SHIFT | Tags.LENGTH;
     private static final int GENERATION = 4 << Tags.SHIFT | Tags.VARINT;
     private static final int UP_TO = 5 << Tags.SHIFT | Tags.FIXED64;
+    private static final int WRITES = 6 << Tags.SHIFT | Tags.LENGTH;
+    private static final int RANGES = 7 << Tags.SHIFT | Tags.LENGTH;
+    private static final int TARGET = 8 << Tags.SHIFT | Tags.LENGTH;
 
     private static final int RECEIPT = 2 << Tags.SHIFT | Tags.VARINT;
     private static final int HELD = 3 << Tags.SHIFT | Tags.FIXED64;
+    private static final int KEYS = 4 << Tags.SHIFT | Tags.LENGTH;
+    private static final int RELAYED = 5 << Tags.SHIFT | Tags.VARINT;
 
     /** The receipts by their numbers on the wire. */
     private static final List<Receipt> TOLD = List.of(
@@ -37,6 +46,13 @@ final class ReceiptFormat {
                 .text(NAME, request.origin().name())
                 .number(GENERATION, request.origin().generation())
                 .fixed(UP_TO, request.upTo());
+        ReceiptKeysFormat.writeAll(WRITES, request.writes(), out);
+        if (request.ranges() != null) {
+            out.nested(RANGES, request.ranges(), ReceiptKeysFormat::writeRanges);
+        }
+        if (request.target() != null) {
+            out.nested(TARGET, request.target(), TargetFormat::write);
+        }
     }
 
     static ReceiptRequest readRequest(FieldReader in) {
@@ -45,6 +61,9 @@ final class ReceiptFormat {
         String name = null;
         long generation = 0;
         long upTo = 0;
+        List<HashedWrite> writes = new ArrayList<>();
+        KeyRanges ranges = null;
+        NodeId target = null;
         for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
             switch (tag) {
                 case NUMBER -> number = in.number("number of a question");
@@ -52,17 +71,25 @@ final class ReceiptFormat {
                 case NAME -> name = in.name("name of an origin", NodeId.MAX_NAME_BYTES);
                 case GENERATION -> generation = in.number("generation of an origin");
                 case UP_TO -> upTo = in.fixed("end of a history");
+                case WRITES -> writes.addAll(in.nested(ReceiptKeysFormat::readSeries));
+                case RANGES -> ranges = in.nested(ReceiptKeysFormat::readRanges);
+                case TARGET -> target = in.nested(TargetFormat::read);
                 default -> in.skip(tag);
             }
         }
         NodeId origin = new NodeId(in.required("name of an origin", name), generation);
-        return new ReceiptRequest(checked(in, number), in.required("topic", topic), origin, upTo);
+        return new ReceiptRequest(
+                checked(in, number), in.required("topic", topic), origin, upTo, writes, ranges, target);
     }
 
     static void writeAnswer(ReceiptAnswer answer, Fields out) {
         out.number(NUMBER, answer.number())
                 .number(RECEIPT, TOLD.indexOf(answer.receipt()))
                 .fixed(HELD, answer.held());
+        if (answer.keys() != null) {
+            out.nested(KEYS, answer.keys(), ReceiptKeysFormat::writeFindings);
+        }
+        out.flag(RELAYED, answer.relayed());
     }
 
     /** A reason that this version does not know is none to stop waiting. */
@@ -70,16 +97,24 @@ final class ReceiptFormat {
         long number = 0;
         long receipt = 0;
         long held = 0;
+        KeyFindings keys = null;
+        boolean relayed = false;
         for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
             switch (tag) {
                 case NUMBER -> number = in.number("number of a question");
                 case RECEIPT -> receipt = in.number("receipt");
                 case HELD -> held = in.fixed("end of what is held");
+                case KEYS -> keys = in.nested(ReceiptKeysFormat::readFindings);
+                case RELAYED -> relayed = in.flag();
                 default -> in.skip(tag);
             }
         }
         return new ReceiptAnswer(
-                checked(in, number), receipt < TOLD.size() ? TOLD.get((int) receipt) : Receipt.BEHIND, held);
+                checked(in, number),
+                receipt < TOLD.size() ? TOLD.get((int) receipt) : Receipt.BEHIND,
+                held,
+                keys,
+                relayed);
     }
 
     private static long checked(FieldReader in, long number) {

@@ -16,7 +16,9 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.HashedVersion;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Hello;
+import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Run;
@@ -330,5 +332,24 @@ final class Arbitrary {
         byte[] bytes = new byte[random.nextInt(4) == 0 ? 0 : random.nextInt(random.nextInt(16) == 0 ? 300 : 12)];
         random.nextBytes(bytes);
         return Bytes.wrap(bytes);
+    }
+
+    List<HashedWrite> hashedWrites() {
+        List<HashedWrite> writes = new ArrayList<>();
+        NodeId origin = origin();
+        for (int left = random.nextInt(5); left > 0; left--) {
+            origin = flag() ? origin : origin();
+            writes.add(new HashedWrite(
+                    random.nextLong(), new Version(random.nextLong(1, Long.MAX_VALUE), origin), flag()));
+        }
+        return writes;
+    }
+
+    KeyRanges keyRanges() {
+        return new KeyRanges(
+                random.nextLong(),
+                random.nextLong(KeyRanges.POSITIONS),
+                1 + random.nextLong(KeyRanges.POSITIONS),
+                random.longs(random.nextInt(4)).boxed().toList());
     }
 }

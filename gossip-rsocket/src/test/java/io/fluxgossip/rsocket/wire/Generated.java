@@ -14,7 +14,10 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.HashedVersion;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Hello;
+import io.fluxgossip.protocol.message.KeyFindings;
+import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
@@ -30,6 +33,7 @@ import io.fluxgossip.rsocket.wire.Frame.Welcome;
 import io.fluxgossip.rsocket.wire.proto.Proto;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -162,20 +166,43 @@ final class Generated {
 
         @Override
         public Proto.Envelope.Builder receiptRequest(Message.ReceiptRequest request) {
-            return out.setReceiptRequest(Proto.ReceiptRequest.newBuilder()
+            Proto.ReceiptRequest.Builder built = Proto.ReceiptRequest.newBuilder()
                     .setNumber(request.number())
                     .setTopic(request.topic())
                     .setName(request.origin().name())
                     .setGeneration(request.origin().generation())
-                    .setUpTo(request.upTo()));
+                    .setUpTo(request.upTo())
+                    .addAllWrites(hashedWrites(request.writes()));
+            KeyRanges ranges = request.ranges();
+            if (ranges != null) {
+                built.setRanges(Proto.KeyRanges.newBuilder()
+                        .setState(ranges.state())
+                        .setFrom(ranges.from())
+                        .setWidth(ranges.width())
+                        .setSums(littleEndian(ranges.sums())));
+            }
+            if (request.target() != null) {
+                built.setTarget(nodeName(request.target()));
+            }
+            return out.setReceiptRequest(built);
         }
 
         @Override
         public Proto.Envelope.Builder receiptAnswer(Message.ReceiptAnswer answer) {
-            return out.setReceiptAnswer(Proto.ReceiptAnswer.newBuilder()
+            Proto.ReceiptAnswer.Builder built = Proto.ReceiptAnswer.newBuilder()
                     .setNumber(answer.number())
                     .setHeld(answer.held())
-                    .setReceipt(Proto.Receipt.valueOf(answer.receipt().name())));
+                    .setReceipt(Proto.Receipt.valueOf(answer.receipt().name()))
+                    .setRelayed(answer.relayed());
+            KeyFindings keys = answer.keys();
+            if (keys != null) {
+                built.setKeys(Proto.KeyFindings.newBuilder()
+                        .setReplica(keys.replica())
+                        .setMarks(ByteString.copyFrom(keys.marks().toArray()))
+                        .setComparedUpTo(keys.comparedUpTo())
+                        .addAllWrites(hashedWrites(keys.writes())));
+            }
+            return out.setReceiptAnswer(built);
         }
 
         @Override
@@ -508,5 +535,32 @@ final class Generated {
 
     private static ByteString bytes(Bytes bytes) {
         return ByteString.copyFrom(bytes.toArray());
+    }
+
+    private static Proto.NodeName nodeName(NodeId node) {
+        return Proto.NodeName.newBuilder()
+                .setName(node.name())
+                .setGeneration(node.generation())
+                .build();
+    }
+
+    private static List<Proto.HashedWrites> hashedWrites(List<HashedWrite> writes) {
+        List<Proto.HashedWrites.Builder> series = new ArrayList<>();
+        for (HashedWrite write : writes) {
+            Proto.NodeName origin = nodeName(write.version().origin());
+            if (series.isEmpty() || !series.get(series.size() - 1).getOrigin().equals(origin)) {
+                series.add(Proto.HashedWrites.newBuilder().setOrigin(origin));
+            }
+            Proto.HashedWrites.Builder last = series.get(series.size() - 1);
+            long timestamp = write.version().timestamp() + (write.ended() ? 1L << 63 : 0);
+            last.setPairs(last.getPairs().concat(littleEndian(List.of(write.keyHash(), timestamp))));
+        }
+        return series.stream().map(Proto.HashedWrites.Builder::build).toList();
+    }
+
+    private static ByteString littleEndian(List<Long> words) {
+        ByteBuffer bytes = ByteBuffer.allocate(words.size() * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        words.forEach(bytes::putLong);
+        return ByteString.copyFrom(bytes.array());
     }
 }

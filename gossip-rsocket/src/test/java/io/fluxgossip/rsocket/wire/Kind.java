@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.wire;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.Message.Announce;
 import io.fluxgossip.protocol.message.Message.Answer;
 import io.fluxgossip.protocol.message.Message.Exchange;
@@ -73,10 +74,21 @@ enum Kind {
             case STATE_SKETCH_REQUEST -> new Tell(new StateSketchRequest(any.topic(), any.key(), any.gcWatermark()));
             case STATE_SYMBOLS -> new Tell(new StateSymbols(any.topic(), any.place(), any.symbols(), any.flag()));
             case RECEIPT_REQUEST ->
-                new Tell(new ReceiptRequest(1L + any.place(), any.topic(), any.origin(), any.gcWatermark()));
+                new Tell(new ReceiptRequest(
+                        1L + any.place(),
+                        any.topic(),
+                        any.origin(),
+                        any.gcWatermark(),
+                        any.hashedWrites(),
+                        any.flag() ? any.keyRanges() : null,
+                        any.flag() ? any.origin() : null));
             case RECEIPT_ANSWER ->
                 new Tell(new ReceiptAnswer(
-                        1L + any.place(), any.flag() ? Receipt.HELD : Receipt.NOT_OPEN, any.gcWatermark()));
+                        1L + any.place(),
+                        any.flag() ? Receipt.HELD : Receipt.NOT_OPEN,
+                        any.gcWatermark(),
+                        any.flag() ? new KeyFindings(any.place(), any.hash(), any.place(), any.hashedWrites()) : null,
+                        any.flag()));
             case CHALLENGE -> new Challenge(any.place(), any.hash());
             case PROOF -> new Proof(any.hash());
             case HELLO -> new Greeting(any.hello(), any.flag() ? any.hash() : Bytes.EMPTY);

@@ -1,0 +1,395 @@
+package io.fluxgossip.compatibility.mixed;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/**
+ * A random run that checks each confirmation and each converged state against the values that the other nodes show at
+ * that moment. It draws topics that are open on some members only, hot keys behind backlogs, loss, partitions, crashes,
+ * a pair that cannot connect, quiet hours, and in half of the runs nodes of the baselines.
+ *
+ * <p>A node of a baseline has a weaker promise: it may lack a write that was superseded, or whose writer is gone.
+ */
+final class ConvergedStorm {
+
+    /** Each seed begins a day later, since generations of nodes must increase within a process. */
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+    private static final int STEPS = 50;
+    private static final List<String> ACKS = List.of("all", "holders", "holders", "majority");
+
+    private final long seed;
+    private final SplittableRandom random;
+    private final List<VersionLoader> baselines;
+    private final VersionLoader today;
+    private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    private final VirtualWire wire;
+    private final boolean isSync;
+    private final Map<String, Node> nodes = new TreeMap<>();
+    private final List<Subscriber> subscribers = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** All writes by their value, which is unique. */
+    private final Map<String, Write> writes = new HashMap<>();
+
+    private final Map<String, Write> newest = new HashMap<>();
+    private final Map<String, Write> newestDelete = new HashMap<>();
+
+    /** Orders what happens at the same virtual time. */
+    private long tick;
+
+    /** One run of a node. */
+    private static final class Node {
+        private final String name;
+        private final Holder holder;
+        private final boolean isBaseline;
+        private final boolean usesTopic;
+
+        /** The tick since which the topic has been open; the highest number while it is not. */
+        private long openedAt = Long.MAX_VALUE;
+
+        Node(String name, Holder holder, boolean isBaseline, boolean usesTopic) {
+            this.name = name;
+            this.holder = holder;
+            this.isBaseline = isBaseline;
+            this.usesTopic = usesTopic;
+        }
+    }
+
+    private record Write(String key, long timestamp, Node writer, long tick) {
+        boolean isAtLeast(Write other) {
+            return timestamp != other.timestamp
+                    ? timestamp > other.timestamp
+                    : writer.name.compareTo(other.writer.name) >= 0;
+        }
+
+        @Override
+        public String toString() {
+            return key + " of " + writer.name + " at " + timestamp;
+        }
+    }
+
+    ConvergedStorm(long seed, List<VersionLoader> baselines, VersionLoader today) {
+        this.seed = seed;
+        this.today = today;
+        random = new SplittableRandom(seed);
+        this.baselines = !baselines.isEmpty() && random.nextBoolean() ? baselines : List.of();
+        time.advanceTimeTo(START.plus(Duration.ofDays(seed)));
+        wire = new VirtualWire(time, random.split());
+        isSync = random.nextBoolean();
+    }
+
+    /** Returns the first violation, or nothing. */
+    List<String> run() {
+        int size = 3 + random.nextInt(5);
+        boolean isOnAll = random.nextBoolean();
+        for (int i = 0; i < size; i++) {
+            start("n" + i, isOnAll || i % 2 == 0);
+        }
+        time.advanceTimeBy(ofSeconds(3));
+        if (baselines.isEmpty() && open().size() > 2 && random.nextInt(4) == 0) {
+            wire.block("n0", "n2");
+        }
+        for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
+            act();
+            time.advanceTimeBy(ofMillis(random.nextInt(400)));
+        }
+        settle();
+        checkProgress(isOnAll);
+        wire.failures().forEach(failure -> fail("a frame was refused: " + failure));
+        nodes.values().forEach(node -> node.holder.stop());
+        time.dispose();
+        return violations.stream().limit(1).toList();
+    }
+
+    private void fail(String what) {
+        violations.add(
+                "seed " + seed + (isSync ? ", sync" : ", async") + (baselines.isEmpty() ? ": " : ", mixed: ") + what);
+    }
+
+    private <T> T any(List<T> some) {
+        return some.get(random.nextInt(some.size()));
+    }
+
+    private List<Node> open() {
+        return nodes.values().stream().filter(node -> node.openedAt <= tick).toList();
+    }
+
+    /** The first node always runs this build. */
+    private void start(String name, boolean usesTopic) {
+        boolean isBaseline = !baselines.isEmpty() && !name.equals("n0") && random.nextBoolean();
+        List<String> seeds =
+                nodes.keySet().stream().filter(other -> !other.equals(name)).toList();
+        Holder holder =
+                (isBaseline ? any(baselines) : today).startHolder(name, seeds, wire, time, random.nextLong(), isSync);
+        Node node = new Node(name, holder, isBaseline, usesTopic);
+        nodes.put(name, node);
+        openTopic(node);
+    }
+
+    private void openTopic(Node node) {
+        if (node.usesTopic && nodes.containsValue(node)) {
+            node.holder.open();
+            node.openedAt = ++tick;
+        }
+    }
+
+    private void endTopic(Node node) {
+        node.openedAt = Long.MAX_VALUE;
+        subscribers.stream()
+                .filter(subscriber -> subscriber.node == node)
+                .toList()
+                .forEach(Subscriber::cancel);
+    }
+
+    private void act() {
+        if (open().isEmpty()) {
+            return;
+        }
+        Node node = any(open());
+        switch (random.nextInt(32)) {
+            case 0, 1 -> wire.lose(random.nextBoolean() ? 0 : random.nextDouble() * 0.3);
+            case 2 -> wire.cutOff(Set.of(node.name));
+            case 3, 4 -> wire.cutOff(Set.of());
+            case 5 -> crash(any(List.copyOf(nodes.values())));
+            case 6 -> {
+                endTopic(node);
+                node.holder.close(() -> time.schedule(() -> openTopic(node), 1, TimeUnit.SECONDS));
+            }
+            case 7 -> {
+                settle();
+                time.advanceTimeBy(random.nextInt(100) == 0 ? ofHours(2) : ofSeconds(15));
+            }
+            case 8, 9, 10 -> subscribe(node, any(ACKS));
+            case 11 -> subscribers.stream().findFirst().ifPresent(Subscriber::cancel);
+            case 12, 13, 14 -> writeAroundBacklog(node);
+            case 15, 16 -> confirm(write(node, "deleted", random.nextBoolean() ? "" : "v" + tick));
+            default -> confirm(write(node, "hot" + random.nextInt(4), "v" + tick));
+        }
+    }
+
+    private void crash(Node node) {
+        endTopic(node);
+        nodes.remove(node.name);
+        wire.kill(node.name);
+        wire.unblock(node.name); // a new node becomes a member of another one only by connecting to it once
+        node.holder.stop();
+        time.advanceTimeBy(ofMillis(100 + random.nextInt(3_000)));
+        start(node.name, node.usesTopic);
+    }
+
+    private Write write(Node node, String key, String value) {
+        // As a task of the scheduler, so that the write is recorded before a subscriber is called.
+        List<Write> made = new ArrayList<>();
+        time.schedule(() -> made.add(writeNow(node, key, value)));
+        return made.get(0);
+    }
+
+    private Write writeNow(Node node, String key, String value) {
+        Write write = new Write(key, node.holder.write(key, value), node, ++tick);
+        BinaryOperator<Write> newer = (one, other) -> one.isAtLeast(other) ? one : other;
+        writes.put(value, write);
+        newest.merge(key, write, newer);
+        if (value.isEmpty()) {
+            newestDelete.merge(key, write, newer);
+        }
+        return write;
+    }
+
+    private void writeAroundBacklog(Node node) {
+        String key = "hot" + random.nextInt(4);
+        confirm(write(node, key, "v" + tick));
+        Node second = random.nextBoolean() ? node : any(open());
+        for (int i = 0; i < 8; i++) {
+            write(second, "backlog" + i, tick + "x".repeat(1_400));
+        }
+        write(second, key, "v" + tick);
+    }
+
+    // Safety
+
+    /** Whether these values contain a write or a newer one of its key. */
+    private boolean shows(Map<String, String> values, Write write) {
+        String value = values.get(write.key());
+        Write shown = value == null ? newestDelete.get(write.key()) : writes.get(value);
+        return shown != null && shown.isAtLeast(write);
+    }
+
+    private boolean isOutsideWeakerPromise(Node node, Write write) {
+        return node.isBaseline && (!write.equals(newest.get(write.key())) || write.writer().openedAt > write.tick());
+    }
+
+    private List<Write> lackedBy(Node node, List<Write> some) {
+        Map<String, String> values = node.holder.values();
+        return some.stream()
+                .filter(write -> !shows(values, write) && !isOutsideWeakerPromise(node, write))
+                .toList();
+    }
+
+    private List<Write> writesOf(Map<String, String> values) {
+        return values.values().stream()
+                .map(value -> Objects.requireNonNull(writes.get(value)))
+                .toList();
+    }
+
+    /** A member that has closed the topic or restarted since the write may have confirmed it before that. */
+    private void confirm(Write write) {
+        if (!write.writer().isBaseline) {
+            write.writer().holder.whenLastIsHeld(any(ACKS), names -> {
+                for (Node node : open()) {
+                    if (names.contains(node.name)
+                            && node.openedAt < write.tick()
+                            && !lackedBy(node, List.of(write)).isEmpty()) {
+                        fail(node.name + " has confirmed " + write + " and does not show it");
+                    }
+                }
+            });
+        }
+    }
+
+    private void subscribe(Node node, String ack) {
+        if (!node.isBaseline) {
+            subscribers.add(new Subscriber(node, ack));
+        }
+    }
+
+    private final class Subscriber {
+        private final Node node;
+        private final String ack;
+        private final Map<Node, List<Write>> heldAtFirst = new LinkedHashMap<>();
+        private final Runnable cancel;
+
+        /** The ticks of the subscription and of the elements. */
+        private final List<Long> ticks = new ArrayList<>(List.of(++tick));
+
+        private Map<String, String> last = Map.of();
+
+        Subscriber(Node node, String ack) {
+            this.node = node;
+            this.ack = ack;
+            counted()
+                    .filter(other -> other.openedAt <= tick)
+                    .forEach(other -> heldAtFirst.put(other, writesOf(other.holder.values())));
+            cancel = node.holder.converged(ack, this::check);
+        }
+
+        private Stream<Node> counted() {
+            Set<String> members = node.holder.members();
+            return nodes.values().stream().filter(other -> other == node || members.contains(other.holder.id()));
+        }
+
+        void cancel() {
+            cancel.run();
+            subscribers.remove(this);
+        }
+
+        private void check(Map<String, String> state) {
+            // This element was pinned after the last but one. A member that has opened the topic since may lack it.
+            long pinnedAfter = ticks.get(Math.max(0, ticks.size() - 2));
+            List<Node> steady =
+                    counted().filter(other -> other.openedAt < pinnedAfter).toList();
+            List<String> lacking = new ArrayList<>();
+            steady.forEach(other -> lackedBy(other, writesOf(state)).stream()
+                    .limit(1)
+                    .forEach(write -> lacking.add(other.name + " lacks " + write)));
+            counted()
+                    .filter(other -> !other.usesTopic && !ack.equals("holders"))
+                    .forEach(other -> lacking.add(other.name + " lacks the topic"));
+            if (lacking.size() > (ack.equals("majority") ? node.holder.members().size() / 2 : 0)) {
+                fail(this + " has emitted, but " + lacking);
+            }
+            writesOf(last).stream()
+                    .filter(write -> !shows(state, write))
+                    .forEach(write -> fail(this + " has gone back before " + write));
+            if (ticks.size() == 1 && !ack.equals("majority")) {
+                steady.forEach(other -> checkBarrier(other, state));
+            }
+            ticks.add(++tick);
+            last = state;
+        }
+
+        /** The digest of a baseline leaves out what it holds behind gaps, so only its own writes are certain. */
+        private void checkBarrier(Node other, Map<String, String> first) {
+            for (Write write : heldAtFirst.getOrDefault(other, List.of())) {
+                boolean isPromised =
+                        !isOutsideWeakerPromise(other, write) && (!other.isBaseline || write.writer() == other);
+                if (isPromised && !shows(first, write)) {
+                    fail("the first element of " + this + " lacks " + write + ", which " + other.name + " held");
+                }
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "converged(" + ack + ") on " + node.name;
+        }
+    }
+
+    // Progress
+
+    private void await(String what, BooleanSupplier condition, Runnable meanwhile) {
+        for (int step = 0; violations.isEmpty() && !condition.getAsBoolean(); step++) {
+            if (step == 1_200) {
+                fail("not within five minutes: " + what);
+            }
+            meanwhile.run();
+            time.advanceTimeBy(ofMillis(250));
+        }
+    }
+
+    /** Ends all faults but the blocked pair, and waits without writes until the holders are equal. */
+    private void settle() {
+        wire.lose(0);
+        wire.cutOff(Set.of());
+        await(
+                "open topics",
+                () -> nodes.values().stream().allMatch(node -> !node.usesTopic || node.openedAt <= tick),
+                () -> {});
+        await(
+                "equal replicas",
+                () -> open().stream()
+                                .map(node -> node.holder.values())
+                                .distinct()
+                                .count()
+                        == 1,
+                () -> {});
+    }
+
+    private void checkProgress(boolean isOnAll) {
+        if (!violations.isEmpty()) {
+            return;
+        }
+        subscribe(open().get(0), "holders");
+        List<Subscriber> served = subscribers.stream()
+                .filter(subscriber -> isOnAll || subscriber.ack.equals("holders"))
+                .toList();
+        Write first = write(any(open()), "busy", "v" + tick);
+        await(
+                "elements under constant writes",
+                () -> served.stream().allMatch(subscriber -> shows(subscriber.last, first)),
+                () -> write(any(open()), "busy", "v" + tick));
+        settle();
+        await(
+                "the state of all members as the last element",
+                () -> served.stream().allMatch(subscriber -> subscriber.last.equals(subscriber.node.holder.values())),
+                () -> {});
+    }
+}

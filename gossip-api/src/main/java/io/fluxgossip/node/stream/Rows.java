@@ -1,0 +1,135 @@
+package io.fluxgossip.node.stream;
+
+import io.fluxgossip.protocol.table.HashTrie;
+import java.io.Serializable;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable map of objects of the application that shares unchanged parts with the map from which it was created.
+ * A changed copy, and the difference to an earlier copy, cost time in proportion to the change.
+ *
+ * <p>Keys need {@code equals} and {@code hashCode} only: the underlying {@link HashTrie} is ordered by their hashes.
+ */
+public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable {
+
+    private final transient HashTrie<Integer, Row<K, V>> byHash;
+    private final transient int size;
+
+    /** A key with its value, and the next row whose key has the same hash. */
+    private record Row<K, V>(K key, V value, @Nullable Row<K, V> next) {}
+
+    /** Receives a key whose value differs between two maps. Null stands for no value. */
+    @FunctionalInterface
+    public interface Difference<K, V> {
+        void of(K key, @Nullable V before, @Nullable V now);
+    }
+
+    private Rows(HashTrie<Integer, Row<K, V>> byHash, int size) {
+        this.byHash = byHash;
+        this.size = size;
+    }
+
+    public static <K, V> Rows<K, V> empty() {
+        return new Rows<>(HashTrie.<Integer, Row<K, V>>empty(), 0);
+    }
+
+    /** Returns this map with another value for a key, or without the key if the value is null. */
+    public Rows<K, V> with(K key, @Nullable V value) {
+        Integer hash = key.hashCode();
+        Row<K, V> first = byHash.get(hash);
+        V before = find(first, key);
+        if (before == value) {
+            return this;
+        }
+        Row<K, V> others = before == null ? first : without(first, key);
+        return new Rows<>(
+                byHash.with(hash, value == null ? others : new Row<>(key, value, others)),
+                size + (value == null ? 0 : 1) - (before == null ? 0 : 1));
+    }
+
+    /** Reports the keys whose value is not the same object as in an earlier map. */
+    public void changesSince(Rows<K, V> earlier, Difference<K, V> difference) {
+        earlier.byHash.forEachDifference(byHash, hash -> {
+            Row<K, V> old = earlier.byHash.get(hash);
+            Row<K, V> current = byHash.get(hash);
+            for (Row<K, V> row = old; row != null; row = row.next) {
+                V now = find(current, row.key);
+                if (now != row.value) {
+                    difference.of(row.key, row.value, now);
+                }
+            }
+            for (Row<K, V> row = current; row != null; row = row.next) {
+                if (find(old, row.key) == null) {
+                    difference.of(row.key, null, row.value);
+                }
+            }
+        });
+    }
+
+    private @Nullable V find(@Nullable Row<K, V> first, Object key) {
+        for (Row<K, V> row = first; row != null; row = row.next) {
+            if (row.key.equals(key)) {
+                return row.value;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Row<K, V> without(@Nullable Row<K, V> first, K key) {
+        Row<K, V> others = null;
+        for (Row<K, V> row = first; row != null; row = row.next) {
+            if (!row.key.equals(key)) {
+                others = new Row<>(row.key, row.value, others);
+            }
+        }
+        return others;
+    }
+
+    @Override
+    public @Nullable V get(@Nullable Object key) {
+        return key == null ? null : find(byHash.get(key.hashCode()), key);
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        return get(key) != null;
+    }
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public Set<Map.Entry<K, V>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<Map.Entry<K, V>> iterator() {
+                return byHash.values()
+                        .<Map.Entry<K, V>>mapMulti((first, entries) -> {
+                            for (Row<K, V> row = first; row != null; row = row.next) {
+                                entries.accept(Map.entry(row.key, row.value));
+                            }
+                        })
+                        .iterator();
+            }
+
+            @Override
+            public int size() {
+                return size;
+            }
+        };
+    }
+
+    /** Java serialization writes an ordinary map. */
+    private Object writeReplace() {
+        return Collections.unmodifiableMap(new HashMap<>(this));
+    }
+}

@@ -1,0 +1,27 @@
+package io.fluxgossip.protocol.message;
+
+import io.fluxgossip.model.Bytes;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a member has found for the keys of a {@link Message.ReceiptRequest}. Part of the protocol, not for applications.
+ *
+ * @param replica identifies the member's replica; it changes when the member opens the topic again
+ * @param marks a bit for each listed write that the member lacks, or for each key range that differs, lowest bit first
+ * @param comparedUpTo the position before which the key ranges were compared; 0 if the request had none
+ * @param writes the member's writes in the differing ranges, before that position
+ */
+public record KeyFindings(long replica, Bytes marks, long comparedUpTo, List<HashedWrite> writes) {
+
+    public KeyFindings {
+        Objects.requireNonNull(marks, "marks");
+        writes = List.copyOf(writes);
+    }
+
+    /** Returns a copy of the marks as bits. */
+    public BitSet marked() {
+        return BitSet.valueOf(marks.toArray());
+    }
+}

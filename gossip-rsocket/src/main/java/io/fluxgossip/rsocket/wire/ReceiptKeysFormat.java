@@ -1,0 +1,122 @@
+package io.fluxgossip.rsocket.wire;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.KeyFindings;
+import io.fluxgossip.protocol.message.KeyRanges;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Format of the parts of receipts that are about keys: lists of writes, key ranges, and what a member has found. */
+final class ReceiptKeysFormat {
+
+    // HashedWrites
+    private static final int ORIGIN = 1 << Tags.SHIFT | Tags.LENGTH;
+    private static final int PAIRS = 2 << Tags.SHIFT | Tags.LENGTH;
+
+    // KeyRanges
+    private static final int STATE = 1 << Tags.SHIFT | Tags.FIXED64;
+    private static final int FROM = 2 << Tags.SHIFT | Tags.VARINT;
+    private static final int WIDTH = 3 << Tags.SHIFT | Tags.VARINT;
+    private static final int SUMS = 4 << Tags.SHIFT | Tags.LENGTH;
+
+    // KeyFindings
+    private static final int REPLICA = 1 << Tags.SHIFT | Tags.VARINT;
+    private static final int MARKS = 2 << Tags.SHIFT | Tags.LENGTH;
+    private static final int COMPARED_UP_TO = 3 << Tags.SHIFT | Tags.VARINT;
+    private static final int WRITES = 4 << Tags.SHIFT | Tags.LENGTH;
+
+    /** The bit of a timestamp that says that the write has ended. */
+    private static final long ENDED = Long.MIN_VALUE;
+
+    private ReceiptKeysFormat() {}
+
+    /** Writes a repeated field, with one element for each series of writes of the same origin. */
+    static void writeAll(int tag, List<HashedWrite> writes, Fields out) {
+        int from = 0;
+        for (int to = 1; to <= writes.size(); to++) {
+            NodeId origin = writes.get(from).version().origin();
+            if (to == writes.size() || !writes.get(to).version().origin().equals(origin)) {
+                out.nested(tag, writes.subList(from, to), ReceiptKeysFormat::writeSeries);
+                from = to;
+            }
+        }
+    }
+
+    private static void writeSeries(List<HashedWrite> writes, Fields out) {
+        Packed pairs = new Packed(writes.size() * Packed.PAIR_BYTES);
+        for (HashedWrite write : writes) {
+            pairs.word(write.keyHash()).word(write.version().timestamp() | (write.ended() ? ENDED : 0));
+        }
+        out.nested(ORIGIN, writes.get(0).version().origin(), TargetFormat::write)
+                .bytes(PAIRS, pairs.bytes());
+    }
+
+    static List<HashedWrite> readSeries(FieldReader in) {
+        NodeId origin = null;
+        Packed pairs = null;
+        for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
+            switch (tag) {
+                case ORIGIN -> origin = in.nested(TargetFormat::read);
+                case PAIRS -> pairs = Packed.read("writes", Packed.PAIR_BYTES, in);
+                default -> in.skip(tag);
+            }
+        }
+        NodeId writer = in.required("origin of writes", origin);
+        List<HashedWrite> writes = new ArrayList<>();
+        while (pairs != null && pairs.hasMore()) {
+            long keyHash = pairs.word();
+            long timestamp = pairs.word();
+            writes.add(new HashedWrite(keyHash, new Version(timestamp & ~ENDED, writer), (timestamp & ENDED) != 0));
+        }
+        return writes;
+    }
+
+    static void writeRanges(KeyRanges ranges, Fields out) {
+        out.fixed(STATE, ranges.state())
+                .number(FROM, ranges.from())
+                .number(WIDTH, ranges.width())
+                .bytes(SUMS, Packed.of(ranges.sums()).bytes());
+    }
+
+    static KeyRanges readRanges(FieldReader in) {
+        long state = 0;
+        long from = 0;
+        long width = 0;
+        List<Long> sums = List.of();
+        for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
+            switch (tag) {
+                case STATE -> state = in.hash();
+                case FROM -> from = in.number("beginning of key ranges");
+                case WIDTH -> width = in.number("width of key ranges");
+                case SUMS -> sums = Packed.readWords("sums of key ranges", in);
+                default -> in.skip(tag);
+            }
+        }
+        return new KeyRanges(state, from, width, sums);
+    }
+
+    static void writeFindings(KeyFindings found, Fields out) {
+        out.number(REPLICA, found.replica()).bytes(MARKS, found.marks()).number(COMPARED_UP_TO, found.comparedUpTo());
+        writeAll(WRITES, found.writes(), out);
+    }
+
+    static KeyFindings readFindings(FieldReader in) {
+        long replica = 0;
+        Bytes marks = Bytes.EMPTY;
+        long comparedUpTo = 0;
+        List<HashedWrite> writes = new ArrayList<>();
+        for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
+            switch (tag) {
+                case REPLICA -> replica = in.number("number of a replica");
+                case MARKS -> marks = in.bytes();
+                case COMPARED_UP_TO -> comparedUpTo = in.number("end of the compared keys");
+                case WRITES -> writes.addAll(in.nested(ReceiptKeysFormat::readSeries));
+                default -> in.skip(tag);
+            }
+        }
+        return new KeyFindings(replica, marks, comparedUpTo, writes);
+    }
+}
