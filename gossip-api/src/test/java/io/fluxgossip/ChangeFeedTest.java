@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
@@ -255,6 +256,7 @@ class ChangeFeedTest {
 
     /** A key that is written while it is being read must be read once more. */
     @Test
+    @Tag("long")
     void theLastValueIsToldHoweverReadingAndWritingMeet() {
         ChangeFeed<String, Integer> shared = new ChangeFeed<>(
                 true,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +55,7 @@ class LongDurationsTest {
 
     @ParameterizedTest
     @MethodSource("settings")
+    @Tag("long")
     void aNodeWithItWorks(UnaryOperator<NodeSpec> setting) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, setting)) {
             List<Topic<String, String>> topics = cluster.topics(SPEC);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +101,7 @@ class AgreementTest {
     }
 
     @Test
+    @Tag("long")
     void nobodyIsToldOfAnAgreementThatIsNone() {
         int agreements = 0;
         for (long seed = 1; seed <= 100; seed++) {

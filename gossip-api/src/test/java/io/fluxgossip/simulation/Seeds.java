@@ -20,7 +20,7 @@ public final class Seeds {
     private static final String TIER = System.getProperty("gossip.tier", "all");
 
     /** The fast tier runs one in this many seeds of a storm, and the long tier runs the others. */
-    private static final int FAST_SHARE = 20;
+    private static final int FAST_SHARE = 50;
 
     private Seeds() {}
 

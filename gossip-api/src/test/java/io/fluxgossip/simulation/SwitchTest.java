@@ -10,12 +10,14 @@ import io.fluxgossip.model.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * 20 nodes, links of 1 to 20 ms, 1,000 updates a second to keys of their own, while the mode is switched every second.
  */
+@Tag("long")
 class SwitchTest {
 
     private static final int NODES = 20;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -155,6 +156,7 @@ class BoundsTest {
 
     /** Frames that are cut, mixed up, or of any type and stream, before and behind the hello. */
     @Test
+    @Tag("long")
     void noFrameMakesALibraryLogItsStack() throws IOException {
         SplittableRandom random = new SplittableRandom(Long.getLong("gossip.seed", 1));
         try (LogLines all = LogLines.ofAll()) {

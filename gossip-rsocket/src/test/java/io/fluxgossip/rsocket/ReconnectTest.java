@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -82,6 +83,7 @@ class ReconnectTest {
 
     /** With random names each restart is one of these. */
     @Test
+    @Tag("long")
     void whoeverHasTheAddressOfOneThatFailedKeepsItsConnection() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Cluster cluster = new Cluster()) {

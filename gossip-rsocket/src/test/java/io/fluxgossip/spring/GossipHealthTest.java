@@ -6,6 +6,7 @@ import io.fluxgossip.Health;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +56,7 @@ class GossipHealthTest {
     }
 
     @Test
+    @Tag("long")
     void anOperatorCanLeaveItOut() {
         seeking()
                 .withPropertyValues(

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
@@ -84,6 +85,7 @@ class SslBundleTest {
     }
 
     @Test
+    @Tag("long")
     void theNodeUsesTheKeyThatTheBundleNames() {
         encrypted().run(context -> {
             for (Map.Entry<String, Authority> named : AUTHORITIES.entrySet()) {
@@ -94,6 +96,7 @@ class SslBundleTest {
     }
 
     @Test
+    @Tag("long")
     void theNodeTakesABundleThatIsReloaded() {
         encrypted().run(context -> {
             context.getBean(SslBundleRegistry.class).updateBundle("gossip", bundle(FRESH));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -49,6 +50,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("long")
     void aWriteThatANodeDoesNotSeeIsAFailureThatNamesTheNode() {
         try (Fleet one = new Fleet(UnaryOperator.identity());
                 Fleet another = new Fleet(UnaryOperator.identity())) {
@@ -65,6 +67,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("long")
     void oneCertificateSpeaksForAllNodes(@TempDir Path directory) throws Exception {
         List<String> options = new PemFolder(directory, "authority").options("anybody");
         SecurityOptions security = CommandLine.populateCommand(new SecurityOptions(), options.toArray(String[]::new));

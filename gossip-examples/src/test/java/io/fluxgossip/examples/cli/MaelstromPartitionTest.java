@@ -46,6 +46,7 @@ class MaelstromPartitionTest {
     }
 
     @Test
+    @Tag("long")
     void halvesThatHaveGivenEachOtherUpFindEachOtherAgain() {
         VirtualMaelstrom cluster = new VirtualMaelstrom(5, Duration.ofMillis(100)).start();
         cluster.pass(Duration.ofSeconds(5));
@@ -58,6 +59,7 @@ class MaelstromPartitionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"g-counter", "pn-counter"})
+    @Tag("long")
     void aCounterCountsEachAddOnceAndItsOwnAtOnce(String workload) {
         VirtualMaelstrom cluster = new VirtualMaelstrom(5, Duration.ofMillis(100), "--workload", workload).start();
         cluster.pass(Duration.ofSeconds(2));

@@ -213,6 +213,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedPrintsTheSameBytesWithAnyNumberOfWorkers() {
         List<String> printed = new ArrayList<>();
         for (String more : List.of("--workers 1", "--workers 2", "--workers 3", "--seed 2")) {
