@@ -41,4 +41,12 @@ public interface ReadableTopic<K, V> extends TopicView<K, V>, ReplicatedTopic {
                 ? converged()
                 : Flux.error(new UnsupportedOperationException(getClass() + " does not implement converged(Ack)"));
     }
+
+    /**
+     * Returns the states of {@link #converged(Ack)} as a view. Its subscribers share one subscription, so a later one
+     * begins with the last confirmed state, which is no barrier.
+     */
+    default View<K, V> convergedView(Ack who) {
+        throw new UnsupportedOperationException(getClass() + " does not implement convergedView");
+    }
 }

@@ -6,6 +6,7 @@ import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -64,6 +65,30 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
     /** Writes all entries of a map. Stops at the first entry that fails; the entries before it stay written. */
     default Mono<Void> putAll(Map<K, V> entries) {
         return putAll(Flux.fromIterable(entries.entrySet()));
+    }
+
+    /**
+     * Keeps this topic equal to a source: writes the rows whose bytes differ, deletes the removed ones, and at a reset
+     * all others. Subscribes to the source when the topic is {@link #ready()}, and requests one element at a time.
+     *
+     * <p>Use one mirror for a topic, in one direction. The writes of an element are not atomic. Lifetimes and owners
+     * are not copied, and a row that is not written again is not renewed. The end of the source removes nothing.
+     *
+     * @return completes when the source has completed and all is written. Fails if the source or a write fails, or the
+     *     topic or the node is closed before
+     */
+    default Mono<Void> mirror(Publisher<Diff<K, V>> source) {
+        return Mono.error(new UnsupportedOperationException(getClass() + " does not implement mirror"));
+    }
+
+    /**
+     * {@linkplain #mirror Mirrors} whole maps, such as the results of polling a database table. If they come faster
+     * than they are written, only the newest one waits.
+     */
+    default Mono<Void> mirrorMaps(Publisher<? extends Map<K, V>> source) {
+        return mirror(Flux.from(source)
+                .map(rows -> new Diff<K, V>(true, rows, Set.of()))
+                .onBackpressureLatest());
     }
 
     /**

@@ -83,4 +83,12 @@ public interface TopicView<K, V> {
      * as the one before, so do not modify them.
      */
     Flux<Snapshot<K, V>> states();
+
+    /**
+     * Returns the entries of this node as a view, to filter, group, join and rank them. The first element of a
+     * subscriber contains all writes that had completed on this node when it subscribed.
+     */
+    default View<K, V> view() {
+        throw new UnsupportedOperationException(getClass() + " does not implement view");
+    }
 }

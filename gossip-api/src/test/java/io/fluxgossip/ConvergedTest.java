@@ -303,4 +303,22 @@ class ConvergedTest {
         cluster.advance(ofSeconds(5));
         assertThat(gaugeMillis()).isZero();
     }
+
+    @Test
+    void holdersConfirmAWriteWhileAnotherMemberCrashesUnlessAllDo() {
+        try (SimulatedCluster three = SimulatedCluster.of(3, 1)) {
+            Topic<String, String> writer = three.node("n1").topic(TestNodes.SPEC);
+            three.node("n2").topic(TestNodes.SPEC);
+            three.advance(ofSeconds(5));
+            Mono<Version> write = writer.put("k", "v", Put.heldBy(Ack.holders(), ofSeconds(60)));
+            three.crash("n3");
+            CompletableFuture<Version> first = write.toFuture();
+            three.runUntil(first::isDone);
+            assertThat(first).isCompleted();
+            three.crash("n2");
+            CompletableFuture<Version> alone = write.toFuture();
+            three.runUntil(alone::isDone);
+            assertThat(alone).isCompletedExceptionally();
+        }
+    }
 }

@@ -55,8 +55,14 @@ public record AckParts(
     private boolean isMetBy(Collection<Receipt> others, int unknown, Predicate<Receipt> holds) {
         int self = countsSelf ? 1 : 0;
         long held = self + others.stream().filter(holds).count();
-        int notCounted = holdersOnly ? Collections.frequency(others, Receipt.NOT_OPEN) : 0;
+        int notCounted = holdersOnly ? notHolders(others) : 0;
         return held >= needed.applyAsInt(self + others.size() - notCounted + unknown);
+    }
+
+    /** Members that are gone hold no topic. If all are, they count: this node may be the one that is cut off. */
+    private static int notHolders(Collection<Receipt> others) {
+        int gone = Collections.frequency(others, Receipt.GONE);
+        return Collections.frequency(others, Receipt.NOT_OPEN) + (gone == others.size() ? 0 : gone);
     }
 
     /** Whether a member that gives this answer counts. */

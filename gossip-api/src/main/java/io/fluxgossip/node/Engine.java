@@ -19,6 +19,7 @@ import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AwaitedVersions;
+import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
@@ -93,7 +94,17 @@ public final class Engine {
         Acknowledgements acknowledgements = new Acknowledgements(loop, core, connections, inquiries);
         AwaitedVersions awaited = new AwaitedVersions(loop, core);
         this.topics = new LocalTopics(
-                new TopicParts(loop, core, meters, settings, members, joining, acknowledgements, awaited, inquiries),
+                new TopicParts(
+                        loop,
+                        core,
+                        meters,
+                        settings,
+                        members,
+                        joining,
+                        acknowledgements,
+                        awaited,
+                        inquiries,
+                        new ViewEngine(loop)),
                 readiness,
                 handover,
                 healthMonitor::now,

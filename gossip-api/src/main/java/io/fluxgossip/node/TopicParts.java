@@ -23,6 +23,7 @@ import io.fluxgossip.node.topic.SpreadTimes;
 import io.fluxgossip.node.topic.TopicCalls;
 import io.fluxgossip.node.topic.TopicLifecycle;
 import io.fluxgossip.node.topic.WriteReceipts;
+import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.function.Supplier;
@@ -45,7 +46,8 @@ record TopicParts(
         Joining joining,
         Acknowledgements acknowledgements,
         AwaitedVersions awaited,
-        Inquiries inquiries) {
+        Inquiries inquiries,
+        ViewEngine views) {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -79,6 +81,7 @@ record TopicParts(
                 new TopicLifecycle(loop, calls, gate, ready, content, leave),
                 receipts,
                 new AgreementFeed(loop, calls, joining, quorums),
+                views,
                 spec,
                 replica,
                 MergedTopics.begin(spec, replica, loop, settings, members),

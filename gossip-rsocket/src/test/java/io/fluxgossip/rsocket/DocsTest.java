@@ -74,4 +74,15 @@ class DocsTest {
         assertThat(Arrays.stream(GossipMeter.values()).map(GossipMeter::meterName))
                 .doesNotHaveDuplicates();
     }
+
+    @Test
+    void theApplicationsOfViewsAreTheCodeThatRuns() throws IOException {
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/composing-streams.md"))))
+                .hasSize(6)
+                .allMatch(code -> code.lines().count() <= 5)
+                .map(DocsTest::withoutSpacing)
+                .isEqualTo(regions("ComposingStreamsTest", "docs").stream()
+                        .map(DocsTest::withoutSpacing)
+                        .toList());
+    }
 }

@@ -2,11 +2,12 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.View;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Scope;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -18,16 +19,20 @@ final class ReadmeExample {
     /** Until there is input. */
     public static void main(String... unused) throws IOException {
         // README begins
-        GossipNode node = RSocketGossip.node("shop")
+        GossipNode node = RSocketGossip.cluster("shop")
                 .bind("127.0.0.1", 7400) // 0.0.0.0 for other machines
                 .seeds(Seeds.fixed("127.0.0.1:7401")) // any other instance
                 .startNow(Duration.ofSeconds(10));
-
         Topic<String, String> flags = node.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
-        flags.changes().subscribe(change -> System.out.println(change));
-        flags.put("dark-mode", "on", Put.ifAbsent()) // keeps the value that the cluster has
-                .onErrorComplete(WriteConflictException.class)
-                .block();
+
+        // Compose: a view that follows each change.
+        View<String, String> enabled = flags.view().filter((flag, value) -> value.equals("on"));
+        enabled.states().subscribe(on -> System.out.println("enabled: " + on.keySet()));
+        // Subscribe to the state that all members hold.
+        flags.converged().subscribe(state -> System.out.println("everywhere: " + state.entries()));
+        flags.putIfAbsent("dark-mode", "on").block(); // keeps the value that the cluster has
+        // Switch from pushing each update to comparing once a second.
+        flags.switchTo(Mode.async(Duration.ofSeconds(1)), Scope.CLUSTER).block();
 
         System.in.read(); // until Enter is pressed
         node.leave().block();

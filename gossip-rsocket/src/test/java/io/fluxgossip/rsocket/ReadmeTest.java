@@ -6,12 +6,12 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,16 +19,29 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ReadmeTest {
 
-    private static void runUntilItPrints(String change) throws IOException {
+    private static void runUntilItPrints(String... lines) throws IOException {
         InputStream in = System.in;
         PrintStream out = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        System.setIn(new ByteArrayInputStream(new byte[] {'\n'}));
+        System.setIn(new InputStream() {
+            @Override
+            public int read() {
+                Cluster.await(
+                        "the lines",
+                        () -> Stream.of(lines).allMatch(printed.toString(StandardCharsets.UTF_8)::contains));
+                return '\n';
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                into[offset] = (byte) read();
+                return 1;
+            }
+        });
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
             ReadmeExample.main();
-            Cluster.await(
-                    "the change", () -> printed.toString(StandardCharsets.UTF_8).contains(change));
+
         } finally {
             System.setIn(in);
             System.setOut(out);
@@ -37,7 +50,7 @@ class ReadmeTest {
 
     @Test
     void itPrintsTheChangeAndEnds() throws IOException {
-        runUntilItPrints("key=dark-mode, value=on");
+        runUntilItPrints("enabled: [dark-mode]", "everywhere: {dark-mode=on}");
     }
 
     @Test
@@ -46,7 +59,8 @@ class ReadmeTest {
                 RSocketGossip.node("shop").bind("127.0.0.1", 7401).startNow(Cluster.LIMIT)) {
             Topic<String, String> flags = other.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
             flags.put("dark-mode", "off").block(Cluster.LIMIT);
-            runUntilItPrints("key=dark-mode, value=off");
+            runUntilItPrints("enabled: []", "everywhere: {dark-mode=off}");
+            assertThat(flags.mode().pushes()).isFalse();
             assertThat(flags.get("dark-mode")).isEqualTo("off");
         }
     }

@@ -4,6 +4,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Snapshot;
+import io.fluxgossip.View;
 import io.fluxgossip.Watch;
 import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
@@ -83,5 +84,15 @@ public interface MergedReads<K, V> extends ReadableTopic<K, V>, TopicDelegate {
     @Override
     default Flux<Snapshot<K, V>> converged(Ack who) {
         return topic().converged(who);
+    }
+
+    @Override
+    default View<K, V> view() {
+        return topic().view();
+    }
+
+    @Override
+    default View<K, V> convergedView(Ack who) {
+        return topic().convergedView(who);
     }
 }

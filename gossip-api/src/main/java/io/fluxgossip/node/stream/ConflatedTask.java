@@ -9,7 +9,7 @@ import reactor.core.scheduler.Scheduler;
  * A task that never runs twice at the same time. Requests that arrive before it starts are combined into one run, and
  * those that arrive while it runs into one more.
  */
-final class ConflatedTask {
+public final class ConflatedTask {
 
     private enum State {
         IDLE,
@@ -26,20 +26,20 @@ final class ConflatedTask {
      * @param work returns whether it has more to do, after others had their turn
      * @param refused runs when the scheduler takes nothing any more
      */
-    ConflatedTask(Scheduler scheduler, BooleanSupplier work, Runnable refused) {
+    public ConflatedTask(Scheduler scheduler, BooleanSupplier work, Runnable refused) {
         this.scheduler = scheduler;
         this.work = work;
         this.refused = refused;
     }
 
-    /** Has it run on the scheduler. */
-    void request() {
+    /** Runs the task on the scheduler. */
+    public void request() {
         if (state.getAndSet(State.DUE) == State.IDLE) {
             schedule();
         }
     }
 
-    /** Has it run on this thread, unless somebody else is to run it anyway. */
+    /** Runs the task on this thread, unless it is scheduled or running already. */
     void requestHere() {
         if (state.getAndSet(State.DUE) == State.IDLE) {
             run();

@@ -68,6 +68,11 @@ public final class Moments {
         return subscribers.<Moment>flux(Reader::new);
     }
 
+    /** Returns the number that a moment would have if it were taken now. */
+    public long number() {
+        return changes.get();
+    }
+
     /** Within the loop: the store shows these updates already. If there are none, the digest has advanced. */
     public void changed(List<Update> some) {
         Map<Bytes, Update> collected = updates;

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +55,19 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable 
                 size + (value == null ? 0 : 1) - (before == null ? 0 : 1));
     }
 
-    /** Reports the keys whose value is not the same object as in an earlier map. */
+    /** Works as {@link #with}, but keeps the present value if it equals the new one. */
+    public Rows<K, V> withChanged(K key, @Nullable V value) {
+        return Objects.equals(get(key), value) ? this : with(key, value);
+    }
+
+    /** Reports the keys whose value is not equal to that in an earlier map. */
     public void changesSince(Rows<K, V> earlier, Difference<K, V> difference) {
         earlier.byHash.forEachDifference(byHash, hash -> {
             Row<K, V> old = earlier.byHash.get(hash);
             Row<K, V> current = byHash.get(hash);
             for (Row<K, V> row = old; row != null; row = row.next) {
                 V now = find(current, row.key);
-                if (now != row.value) {
+                if (!Objects.equals(now, row.value)) {
                     difference.of(row.key, row.value, now);
                 }
             }
@@ -126,6 +132,23 @@ public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable 
                 return size;
             }
         };
+    }
+
+    /** Skips the parts that two maps of this class share. */
+    @Override
+    @SuppressWarnings("unchecked") // rows of any types can be compared
+    public boolean equals(@Nullable Object other) {
+        if (!(other instanceof Rows<?, ?> rows) || rows.size != size) {
+            return super.equals(other);
+        }
+        boolean[] isEqual = {true};
+        changesSince((Rows<K, V>) rows, (key, before, now) -> isEqual[0] = false);
+        return isEqual[0];
+    }
+
+    @Override
+    public int hashCode() {
+        return super.hashCode();
     }
 
     /** Java serialization writes an ordinary map. */

@@ -54,7 +54,7 @@ final class ConvergedStates {
         this.mode = mode;
     }
 
-    /** See {@link ReadableTopic#converged(Ack)}. */
+    /** See {@link ReadableTopic#converged(Ack)}. The numbers of the moments rise; their entries may be equal. */
     Flux<Moment> flux(Ack who) {
         return Flux.using(() -> join(who), Feed::flux, this::leave);
     }
@@ -160,12 +160,7 @@ final class ConvergedStates {
         }
 
         private Mono<Void> advanceTo(Moment pinned) {
-            Moment before = confirmed;
             lag.pin();
-            if (before != null && !pinned.isNewsAfter(before)) {
-                lag.confirmed();
-                return Mono.empty();
-            }
             return Mono.when(confirm(pinned, who).doOnNext(this::publish), quorums.pause());
         }
 
@@ -204,7 +199,7 @@ final class ConvergedStates {
                     return null;
                 }
                 Moment shared = confirmed;
-                boolean isNewer = shared != null && shared.number() > own.number() && shared.isNewsAfter(own);
+                boolean isNewer = shared != null && shared.number() > own.number();
                 emitted = isNewer ? shared : own;
                 return isNewer || before == null ? emitted : null;
             }

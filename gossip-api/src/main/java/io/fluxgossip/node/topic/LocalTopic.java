@@ -3,6 +3,7 @@ package io.fluxgossip.node.topic;
 import io.fluxgossip.Ack;
 import io.fluxgossip.Agreement;
 import io.fluxgossip.Change;
+import io.fluxgossip.Diff;
 import io.fluxgossip.Explanation;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
@@ -10,6 +11,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
 import io.fluxgossip.Watch;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
@@ -21,6 +23,7 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.stream.Latest;
 import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.MergedTopic;
@@ -86,6 +89,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             TopicLifecycle lifecycle,
             WriteReceipts receipts,
             AgreementFeed agreement,
+            ViewEngine views,
             TopicSpec<K, V> spec,
             Replica replica,
             @Nullable MergedTopic merged,
@@ -107,7 +111,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.writes = new TopicWrites<>(calls, codec, replica, lifecycle.gate());
         this.mode = spec.config().mode();
         this.streams = new ChangeStreams<>(store, codec, merged != null, loop);
-        this.whole = new WholeTopic<>(loop, store, replica, codec, receipts.quorums(), this::mode);
+        this.whole =
+                new WholeTopic<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, lifecycle.ready());
         this.switches = new Subscribers(loop.timers(), loop.delivery());
         this.windows = new Subscribers(loop.timers(), loop.delivery());
     }
@@ -284,6 +289,23 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return whole.converged(Objects.requireNonNull(who, "who"));
     }
 
+    @Override
+    public View<K, V> view() {
+        return whole.view();
+    }
+
+    @Override
+    public View<K, V> convergedView(Ack who) {
+        return whole.convergedView(Objects.requireNonNull(who, "who"));
+    }
+
+    @Override
+    public Mono<Void> mirror(Publisher<Diff<K, V>> source) {
+        return lifecycle
+                .untilClosed(writes.mirror(Objects.requireNonNull(source, "source")))
+                .or(receipts.whenNodeIsClosed());
+    }
+
     /** Returns the age of the oldest change whose confirmation a subscriber is waiting for. */
     public double behindMillis() {
         return Math.max(whole.lagMillis(), agreement.lagMillis());
@@ -311,7 +333,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Mode> resetMode(Scope scope) {
-        return calls.resetMode(scope);
+        return calls.resetMode(Objects.requireNonNull(scope, "scope"));
     }
 
     /** Within the loop: the store shows it already. */

@@ -43,6 +43,10 @@ final class StateDecoder<K, V> {
     }
 
     private void update(Bytes bytes, @Nullable Entry entry) {
+        Entry before = decoded.get(bytes);
+        if (before != null && entry != null && Objects.equals(before.value(), entry.value())) {
+            return;
+        }
         K key = entry == null ? keys.remove(bytes) : keys.computeIfAbsent(bytes, codec::keyIfReadable);
         if (key != null) {
             rows = rows.with(key, shownValue(key, bytes, entry == null ? null : codec.valueIfReadable(entry)));

@@ -1,6 +1,7 @@
 package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Ack;
+import io.fluxgossip.Diff;
 import io.fluxgossip.Held;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -9,18 +10,25 @@ import io.fluxgossip.access.PutParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.Store;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -59,8 +67,46 @@ record TopicWrites<K, V>(TopicCalls calls, EntryCodec<K, V> codec, Store store, 
     }
 
     Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
-        return Mono.create(
-                sink -> entries.subscribe(new Writes<Map.Entry<K, V>, PendingWrite>(this::write, calls::write, sink)));
+        return this.<Map.Entry<K, V>>writeAll(entries, this::write);
+    }
+
+    private <T> Mono<Void> writeAll(Publisher<? extends T> elements, Function<T, PendingWrite> encoder) {
+        return Mono.create(sink -> elements.subscribe(new Writes<T, PendingWrite>(encoder, calls::write, sink)));
+    }
+
+    /** See {@link Topic#mirror}. */
+    Mono<Void> mirror(Publisher<Diff<K, V>> source) {
+        return gate.pass(Mono.empty())
+                .retryWhen(Retry.indefinitely().filter(NotReadyException.class::isInstance))
+                .thenMany(source)
+                .concatMap(diff -> writeAll(Flux.fromIterable(writesFor(diff)), Function.identity()), 0)
+                .then();
+    }
+
+    /** All rows are encoded before one is written. Deletes come first, since they make room. */
+    private List<PendingWrite> writesFor(Diff<K, V> diff) {
+        Set<Bytes> gone = new LinkedHashSet<>();
+        if (diff.reset()) {
+            store.keys().forEachRemaining(gone::add);
+        }
+        diff.removed().forEach(key -> gone.add(codec.encodeKey(key)));
+        List<PendingWrite> puts = new ArrayList<>();
+        for (Map.Entry<K, V> row : diff.put().entrySet()) {
+            PendingWrite put = write(row);
+            gone.remove(put.key());
+            Entry held = store.get(put.key());
+            if (held == null || !held.isShown() || !Objects.equals(held.value(), put.value())) {
+                puts.add(put);
+            }
+        }
+        return Stream.concat(
+                        gone.stream().filter(this::hasValue).map(key -> new PendingWrite(key, null)), puts.stream())
+                .toList();
+    }
+
+    private boolean hasValue(Bytes key) {
+        Entry held = store.get(key);
+        return held != null && !held.isTombstone();
     }
 
     private PendingWrite write(Map.Entry<K, V> entry) {

@@ -57,8 +57,7 @@ public record WriteReceipts(
      * all members if the writer is gone or does not answer. An event has no successor.
      */
     private Mono<Void> whenSuccessorIsHeld(Replica replica, Version version) {
-        Mono<Void> closed = members.revisions()
-                .then(Mono.error(() -> new NodeClosedException(loop.id().toString())));
+        Mono<Void> closed = whenNodeIsClosed();
         if (replica.holdsEvents()) {
             return closed;
         }
@@ -110,9 +109,10 @@ public record WriteReceipts(
                                 within.minusMillis(loop.now() - sinceMillis))
                         .next())
                 .map(known -> {
+                    boolean isMet = condition.isMet(receipts(known), unknown);
                     known.values().removeIf(member -> !condition.countsWith(member.receipt()));
                     Held held = held(version, known, loop.now() - sinceMillis);
-                    if (!condition.isMet(receipts(known), unknown)) {
+                    if (!isMet) {
                         throw notHeld(held, wanted);
                     }
                     quorums.checkMajority(wanted, receipts(known));
@@ -123,8 +123,11 @@ public record WriteReceipts(
     }
 
     private static GossipException notHeld(Held held, Ack wanted) {
+        String reason = held.missing().isEmpty()
+                ? "the only known members are " + held.by()
+                : held.missing().toString();
         String message = "write " + held.version() + " is not held by " + wanted + " after "
-                + held.took().toMillis() + " ms: " + held.missing() + "; the write itself stays";
+                + held.took().toMillis() + " ms: " + reason + "; the write itself stays";
         return Access.parts(wanted, AckParts.class).failure().apply(held, message);
     }
 
@@ -221,5 +224,11 @@ public record WriteReceipts(
                 .map(Holder::receipt)
                 .toList()
                 .equals(others.stream().map(Holder::receipt).toList());
+    }
+
+    /** Fails when the node is closed, which completes the stream of its members. */
+    Mono<Void> whenNodeIsClosed() {
+        return members.revisions()
+                .then(Mono.error(() -> new NodeClosedException(loop.id().toString())));
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The state of a node can be read at once, without a stream. */
-class ViewsTest {
+class DirectReadsTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 3);
     private final List<Topic<String, String>> topics =

@@ -1,0 +1,9 @@
+package io.fluxgossip;
+
+/** {@code converged()} against the rules of Reactive Streams. */
+public class ConvergedTckTest extends StateStreamVerification {
+
+    public ConvergedTckTest() {
+        super(topic -> topic.converged());
+    }
+}

@@ -1,0 +1,9 @@
+package io.fluxgossip;
+
+/** {@code states()} against the rules of Reactive Streams. */
+public class StatesTckTest extends StateStreamVerification {
+
+    public StatesTckTest() {
+        super(topic -> topic.states());
+    }
+}

@@ -1,0 +1,11 @@
+package io.fluxgossip;
+
+import static java.time.Duration.ofMillis;
+
+/** {@code view().diffs} against the rules of Reactive Streams. */
+public class ViewDiffsTckTest extends StateStreamVerification {
+
+    public ViewDiffsTckTest() {
+        super(topic -> topic.view().diffs(ofMillis(1)));
+    }
+}

@@ -1,0 +1,9 @@
+package io.fluxgossip;
+
+/** {@code view().states()} against the rules of Reactive Streams. */
+public class ViewStatesTckTest extends StateStreamVerification {
+
+    public ViewStatesTckTest() {
+        super(topic -> topic.view().states());
+    }
+}

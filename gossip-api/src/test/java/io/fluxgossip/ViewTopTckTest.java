@@ -1,0 +1,11 @@
+package io.fluxgossip;
+
+import java.util.Map;
+
+/** {@code view().top} against the rules of Reactive Streams. */
+public class ViewTopTckTest extends StateStreamVerification {
+
+    public ViewTopTckTest() {
+        super(topic -> topic.view().top(1, Map.Entry.comparingByValue()));
+    }
+}
