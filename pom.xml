@@ -89,6 +89,7 @@
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
     <testng-engine.version>1.1.0</testng-engine.version>
+    <playwright.version>1.64.0</playwright.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>

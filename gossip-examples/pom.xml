@@ -147,7 +147,7 @@
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>playwright</artifactId>
-          <version>1.64.0</version>
+          <version>${playwright.version}</version>
           <scope>test</scope>
         </dependency>
         <!-- Has axe-core, which looks for what keeps people from reading a page. -->

@@ -40,6 +40,11 @@
       <groupId>io.fluxgossip</groupId>
       <artifactId>gossip-rsocket</artifactId>
     </dependency>
+    <!-- For the route of the live table. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-rsocket</artifactId>
+    </dependency>
     <!-- For the caches. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -90,4 +95,41 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Tests of the page in a browser, /usr/bin/chromium if -Dgossip.browser names no other. -->
+    <profile>
+      <id>long</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <version>${playwright.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>browser</id>
+                <phase>generate-test-sources</phase>
+                <goals>
+                  <goal>add-test-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/browser/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,6 +1,10 @@
 spring:
   application:
     name: shop
+  rsocket:
+    server:
+      transport: websocket
+      mapping-path: /rsocket
 fluxgossip:
   caches: true
 management:

@@ -5,38 +5,50 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Users who are online, and the instance that each of them is connected to. */
 public final class Presence {
 
-    static final TopicSpec<String, String> PRESENCE = TopicSpec.of("presence", Codec.utf8(), Codec.utf8());
+    /** One connection of a user. A user who reconnects has two for a moment, so the key is that of the connection. */
+    record Connection(String user, String instance) {}
 
-    private final Topic<String, String> presence;
+    static final TopicSpec<String, Connection> PRESENCE =
+            TopicSpec.of("connections", Codec.utf8(), Codec.json(Connection.class));
 
-    Presence(Topic<String, String> presence) {
+    private final Topic<String, Connection> presence;
+    private final View<String, String> instancesByUser;
+
+    Presence(Topic<String, Connection> presence) {
         this.presence = presence;
+        this.instancesByUser = presence.view()
+                .groupBy((id, connection) -> connection.user())
+                .mapValues((user, all) ->
+                        all.values().stream().map(Connection::instance).sorted().collect(Collectors.joining(", ")));
     }
 
     /** Instances by user: now, then after each change. */
     Flux<Map<String, String>> online() {
-        return presence.states()
-                .<Map<String, String>>map(now -> new TreeMap<>(now.entries()))
-                .distinctUntilChanged();
+        return instancesByUser.states();
     }
 
-    /** Keeps a user online for as long as somebody subscribes, and this node is there. */
+    /** Keeps a user online until the subscriber cancels, or this node is gone. */
     Flux<Version> connected(String user, String instance) {
         return Flux.usingWhen(
-                Mono.just(user),
-                connected -> presence.put(connected, instance, Put.owned()).concatWith(Mono.never()),
+                Mono.fromSupplier(
+                        () -> Long.toHexString(ThreadLocalRandom.current().nextLong())),
+                id -> presence.put(id, new Connection(user, instance), Put.owned())
+                        .concatWith(Mono.never()),
                 presence::remove,
-                (connected, failure) -> Mono.empty(),
+                (id, failure) -> Mono.empty(),
                 presence::remove);
     }
 
@@ -44,7 +56,7 @@ public final class Presence {
         Presence presence = new Presence(node.topic(PRESENCE));
         String instance = node.id().name();
         Flux<String> shown = Flux.merge(
-                presence.online().map(users -> "online: " + users.keySet()),
+                presence.online().map(users -> "online: " + new TreeSet<>(users.keySet())),
                 presence.connected("guest-of-" + instance, instance).thenMany(Mono.empty()));
         return Terminal.converse(lines, shown, line -> Mono.empty());
     }

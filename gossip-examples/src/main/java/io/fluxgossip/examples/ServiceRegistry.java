@@ -5,12 +5,12 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,10 +23,15 @@ public final class ServiceRegistry {
     /** By {@code service@address}. */
     private final Topic<String, String> instances;
 
+    private final View<String, List<String>> byService;
     private final AtomicInteger picked = new AtomicInteger();
 
     ServiceRegistry(GossipNode node) {
         this.instances = node.topic(SPEC);
+        this.byService = instances
+                .view()
+                .groupBy((key, address) -> key.split("@", 2)[0])
+                .mapValues((service, found) -> found.values().stream().sorted().toList());
     }
 
     Mono<Version> register(String service, String address) {
@@ -35,14 +40,7 @@ public final class ServiceRegistry {
 
     /** The addresses now, then after each change. A node that was started again has none until it registers again. */
     Flux<List<String>> addresses(String service) {
-        return instances
-                .states()
-                .map(now -> now.entries().entrySet().stream()
-                        .filter(one -> one.getKey().startsWith(service + "@"))
-                        .map(Map.Entry::getValue)
-                        .sorted()
-                        .toList())
-                .distinctUntilChanged();
+        return byService.value(service).map(found -> found.orElse(List.of()));
     }
 
     /** An address for one call, each in turn; empty if there is none. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** A user is online while somebody is connected to a node that is there. */
 class PresenceTest {
@@ -66,5 +67,20 @@ class PresenceTest {
         assertThat(seen).as("nobody knows yet").endsWith(Map.of("anna", "n1"));
         cluster.advance(Duration.ofMinutes(1));
         assertThat(seen).endsWith(Map.of());
+    }
+
+    @Test
+    void usersStayOnlineWhenTheirOldConnectionsEndAfterAReconnect() {
+        Disposable old = Flux.range(0, 100)
+                .flatMap(i -> first.connected("user" + i, "n1"))
+                .subscribe();
+        cluster.advance(SOON);
+        seen.clear();
+        Flux.range(0, 100).flatMap(i -> second.connected("user" + i, "n2")).subscribe();
+        cluster.advance(SOON);
+        old.dispose();
+        cluster.advance(SOON);
+        assertThat(seen).allMatch(online -> online.size() == 100);
+        assertThat(seen.get(seen.size() - 1).values()).containsOnly("n2");
     }
 }

@@ -4,12 +4,9 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.springframework.stereotype.Service;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -24,11 +21,14 @@ class Shop {
     private final GossipNode node;
     private final Topic<String, Boolean> flags;
     private final Topic<String, String> visitors;
+    private final Flux<Map<String, Long>> visitorsByInstance;
 
     Shop(GossipNode node, Topic<String, Boolean> flags, Topic<String, String> visitors) {
         this.node = node;
         this.flags = flags;
         this.visitors = visitors;
+        this.visitorsByInstance =
+                visitors.view().<String>countBy((visitor, instance) -> instance).states();
     }
 
     /**
@@ -43,21 +43,13 @@ class Shop {
         return flags.put(flag, on).then();
     }
 
-    /** The shop now, then after each change. Whoever subscribes is a visitor until it cancels. */
+    /** The shop now, then after each change. A subscriber is a visitor until it cancels. */
     Flux<View> visit() {
         Flux<View> views = Flux.combineLatest(
-                flags.states(),
-                visitors.states(),
-                (set, present) -> new View(
-                        node.id().name(),
-                        new TreeMap<>(set.entries()),
-                        count(present.entries().values())));
-        return Flux.merge(views, stay(UUID.randomUUID().toString()));
-    }
-
-    private static Map<String, Long> count(Collection<String> instances) {
-        return instances.stream()
-                .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
+                flags.view().states(),
+                visitorsByInstance,
+                (set, counts) -> new View(node.id().name(), new TreeMap<>(set), new TreeMap<>(counts)));
+        return Flux.merge(views, stay(UUID.randomUUID().toString())).onBackpressureLatest();
     }
 
     private Flux<View> stay(String visitor) {

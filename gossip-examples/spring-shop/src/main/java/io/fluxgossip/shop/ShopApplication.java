@@ -27,4 +27,10 @@ public class ShopApplication {
     TopicSpec<String, String> visitors() {
         return TopicSpec.of("visitors", Codec.utf8(), Codec.utf8());
     }
+
+    /** The rating of each article, in stars. */
+    @Bean
+    TopicSpec<String, Integer> ratings() {
+        return TopicSpec.of("ratings", Codec.utf8(), Codec.json(Integer.class));
+    }
 }
