@@ -33,7 +33,8 @@ class ArchitectureTest {
             "journal",
             "jvm",
             "released",
-            "scale");
+            "scale",
+            "views");
 
     private static String[] measuresAnd(String... others) {
         return Stream.concat(MEASURES.stream(), Arrays.stream(others)).toArray(String[]::new);
@@ -77,6 +78,9 @@ class ArchitectureTest {
     static final ArchRule jmhKnowsTheJvm = knowsOnly("jmh", "jvm");
 
     @ArchTest
+    static final ArchRule viewsKnowThePeersAndTheJvm = knowsOnly("views", "clusters.peers", "jvm");
+
+    @ArchTest
     static final ArchRule scaleKnowsNothing = knowsOnly("scale");
 
     @ArchTest
@@ -108,7 +112,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyThePeersKnowTheLibrariesThatAreCompared = noClasses()
             .that()
-            .resideOutsideOfPackages(HERE + "clusters.peers", HERE + "events")
+            .resideOutsideOfPackages(HERE + "clusters.peers", HERE + "events", HERE + "views")
             .should()
             .dependOnClassesThat(
                     resideInAnyPackage("io.scalecube..", "org.apache.pekko..", "com.hazelcast..", "org.jgroups.."));

@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             JournalCommand.class,
             EnduranceCommand.class,
             ScaleCommand.class,
+            ViewsCommand.class,
             ReleaseCommand.class,
             ReportCommand.class
         },

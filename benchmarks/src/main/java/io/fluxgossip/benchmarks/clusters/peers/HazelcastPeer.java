@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 
 /** Hazelcast's ReplicatedMap. */
-record HazelcastPeer(String name, String settings, UnaryOperator<Config> tuning) implements Peer {
+public record HazelcastPeer(String name, String settings, UnaryOperator<Config> tuning) implements Peer {
 
     @Override
     public boolean joinsOthers() {
@@ -38,28 +38,9 @@ record HazelcastPeer(String name, String settings, UnaryOperator<Config> tuning)
 
         @Override
         public void start() {
-            HazelcastInstance node = Hazelcast.newHazelcastInstance(tuning.apply(config(before + nodes.size())));
+            HazelcastInstance node = Hazelcast.newHazelcastInstance(tuning.apply(config(before + nodes.size(), port)));
             nodes.add(node);
             maps.add(node.getReplicatedMap("benchmark"));
-        }
-
-        /** What says where and who; nothing here changes how fast anything is but the start. */
-        private Config config(int number) {
-            Config config = new Config("node-" + number)
-                    .setClusterName("benchmark")
-                    .setProperty("hazelcast.phone.home.enabled", "false")
-                    .setProperty("hazelcast.logging.type", "none")
-                    .setProperty("hazelcast.wait.seconds.before.join", "0")
-                    .setProperty("hazelcast.socket.bind.any", "false")
-                    .setProperty("hazelcast.shutdownhook.enabled", "false");
-            config.getJetConfig().setEnabled(false);
-            config.getNetworkConfig().setPort(port + number).setPortAutoIncrement(true);
-            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            JoinConfig join = config.getNetworkConfig().getJoin();
-            join.getAutoDetectionConfig().setEnabled(false);
-            join.getMulticastConfig().setEnabled(false);
-            join.getTcpIpConfig().setEnabled(true).addMember("127.0.0.1:" + port);
-            return config;
         }
 
         @Override
@@ -83,5 +64,24 @@ record HazelcastPeer(String name, String settings, UnaryOperator<Config> tuning)
         public void close() {
             nodes.forEach(node -> node.getLifecycleService().terminate());
         }
+    }
+
+    /** A member on loopback, with the defaults for all that affects speed after the start. */
+    public static Config config(int number, int port) {
+        Config config = new Config("node-" + number)
+                .setClusterName("benchmark")
+                .setProperty("hazelcast.phone.home.enabled", "false")
+                .setProperty("hazelcast.logging.type", "none")
+                .setProperty("hazelcast.wait.seconds.before.join", "0")
+                .setProperty("hazelcast.socket.bind.any", "false")
+                .setProperty("hazelcast.shutdownhook.enabled", "false");
+        config.getJetConfig().setEnabled(false);
+        config.getNetworkConfig().setPort(port + number).setPortAutoIncrement(true);
+        config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+        JoinConfig join = config.getNetworkConfig().getJoin();
+        join.getAutoDetectionConfig().setEnabled(false);
+        join.getMulticastConfig().setEnabled(false);
+        join.getTcpIpConfig().setEnabled(true).addMember("127.0.0.1:" + port);
+        return config;
     }
 }

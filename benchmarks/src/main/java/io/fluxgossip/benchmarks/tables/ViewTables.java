@@ -1,0 +1,40 @@
+package io.fluxgossip.benchmarks.tables;
+
+import io.fluxgossip.benchmarks.views.FilterRates;
+import io.fluxgossip.benchmarks.views.ViewCosts;
+import java.util.List;
+import java.util.Locale;
+
+/** Costs and rates of views as Markdown tables. */
+public final class ViewTables {
+
+    private ViewTables() {}
+
+    public static String of(List<ViewCosts.Row> costs, List<FilterRates.Row> rates) {
+        StringBuilder text = new StringBuilder(
+                "| Pipeline | Keys | Subscribers | Decodes | Allocated | Heap per row |\n|---|---:|---:|---:|---:|---:|\n");
+        for (ViewCosts.Row row : costs) {
+            text.append(String.format(
+                    Locale.ROOT,
+                    "| %s | %,d | %,d | %s | %s | %s |\n",
+                    row.pipeline().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    row.keys(),
+                    row.subscribers(),
+                    NumberText.number(row.decodes()),
+                    NumberText.bytes(row.allocated()),
+                    NumberText.bytes(row.heapPerRow())));
+        }
+        text.append(
+                "\n| Rows per call | Changes per second of a filter | Hazelcast | Ratio |\n|---:|---:|---:|---:|\n");
+        for (FilterRates.Row row : rates) {
+            text.append(String.format(
+                    Locale.ROOT,
+                    "| %,d | %s | %s | %s |\n",
+                    row.batch(),
+                    NumberText.number(row.ours().median()),
+                    NumberText.number(row.hazelcast().median()),
+                    NumberText.spread(row.ratio())));
+        }
+        return text.toString();
+    }
+}

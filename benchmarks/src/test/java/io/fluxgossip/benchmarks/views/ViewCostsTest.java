@@ -1,0 +1,27 @@
+package io.fluxgossip.benchmarks.views;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A change that affects one row costs little, however many rows and subscribers there are. */
+@Tag("long")
+class ViewCostsTest {
+
+    @ParameterizedTest
+    @EnumSource
+    void aChangeTakesAtMostTwoDecodesAnd16Kilobytes(ViewCosts.Pipeline pipeline) {
+        ViewCosts.Row row = ViewCosts.measure(pipeline, 100_000, 1);
+        assertThat(row.decodes()).isBetween(1.0, 2.0);
+        assertThat(row.allocated()).isLessThan(16_000);
+    }
+
+    @Test
+    void aThousandSubscribersDecodeNoMoreThanOne() {
+        assertThat(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1_000).decodes())
+                .isEqualTo(1);
+    }
+}
