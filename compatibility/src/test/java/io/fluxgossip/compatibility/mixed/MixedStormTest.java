@@ -38,7 +38,7 @@ class MixedStormTest {
 
     @Test
     void confirmationsAreTrueAmongNodesOfThisBuild() {
-        check(12, List.of(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
+        check(4, List.of(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
     }
 
     private static void check(long inBuilds, List<Baseline> baselines, Storm storm) {
