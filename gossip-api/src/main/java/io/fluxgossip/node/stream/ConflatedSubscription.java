@@ -31,6 +31,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     private volatile boolean ended;
     private volatile long invalidRequest;
 
+    @SuppressWarnings("this-escape") // the task does not run before start()
     public ConflatedSubscription(CoreSubscriber<? super T> subscriber, Subscribers source) {
         this.subscriber = subscriber;
         this.source = source;
