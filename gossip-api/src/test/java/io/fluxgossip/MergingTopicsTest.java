@@ -117,6 +117,7 @@ class MergingTopicsTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     void siblingsStayUntilSomebodyWhoHasSeenThemWrites() {
         List<SiblingsTopic<String, String>> carts = cluster.topics(CARTS);
         cutAndHeal(() -> {

@@ -44,6 +44,7 @@ class PutTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     void noUpdateOfOneNodeIsLost() {
         try (GossipNode node = TestNodes.start(Schedulers.boundedElastic())) {
             Topic<String, Integer> topic = node.topic(COUNTS);
@@ -60,6 +61,7 @@ class PutTest {
 
     /** Across nodes the last writer wins, and the other update is lost; whoever watches is told. */
     @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     void ofTwoUpdatesOnTwoNodesOneIsLostAndToldAsAConflict() {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             List<Topic<String, Integer>> topics = cluster.topics(COUNTS);

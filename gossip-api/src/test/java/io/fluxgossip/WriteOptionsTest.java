@@ -66,6 +66,7 @@ class WriteOptionsTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     void aTopicMayHaveALifetimeForAllValues() {
         Topic<String, String> sessions = cluster.node("n1")
                 .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()).expiring(Duration.ofMinutes(1)));

@@ -420,6 +420,7 @@ class LifecycleTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     void anUpdateKeepsTheRemainingLifetime() {
         Topic<String, String> topic = filled(0).get(0);
         topic.put("lease", "v", Put.expiring(Duration.ofSeconds(10))).subscribe();

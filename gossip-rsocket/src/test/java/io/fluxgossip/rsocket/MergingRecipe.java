@@ -16,6 +16,7 @@ final class MergingRecipe {
 
     private MergingRecipe() {}
 
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     static Flux<Version> write(GossipNode node) {
         // docs begin
         CounterTopic<String> hits = node.topic(TopicSpec.counter("hits", Codec.utf8()));
