@@ -133,10 +133,15 @@ class SupersededWritesTest {
                 cluster.latency(ofMillis(20));
                 List<Topic<String, String>> topics = cluster.topics(SPEC);
                 cluster.advance(ofSeconds(10));
+                cluster.partition("n3");
                 topics.get(1).put("flag", "first").block();
                 cluster.runUntil(() -> topics.get(0).containsKey("flag"));
+                cluster.heal();
+                cluster.partition("n1");
                 backlogThenFlag(topics.get(1));
                 cluster.runUntil(() -> topics.get(2).containsKey("k0"));
+                cluster.crash("n2");
+                cluster.heal();
                 assertThat(flagsAfter(cluster, cluster.node("n1").leave(LIMIT), topics))
                         .doesNotContain("null");
             }

@@ -7,6 +7,8 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Agreement;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventSpec;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.NodeSpec;
@@ -22,11 +24,13 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** What docs/lifecycle.md says of single calls; {@link LifecycleStormTest} has them in any order. */
@@ -475,5 +480,30 @@ class LifecycleTest {
         assertThat(slow.isInUse("late")).isFalse();
         assertThat(cluster.isListening("late")).isFalse();
         assertThatThrownBy(() -> cluster.node("late")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** Events have no keys to compare, so digests alone decide. */
+    @Test
+    void readyAndLeaveWaitForABacklogOfEvents() {
+        EventSpec<String> spec = TopicSpec.events("e", Codec.utf8()).keep(Duration.ofMinutes(5));
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1, node -> node.deltaBytes(4_096))) {
+            two.latency(Duration.ofMillis(20));
+            EventTopic<String> sender = two.node("n1").topic(spec);
+            Flux<Version> backlog = Flux.range(0, 300).concatMap(i -> sender.publish("x".repeat(200)));
+            sender.switchTo(Mode.async(Duration.ofMinutes(1)), Scope.CLUSTER).block();
+            backlog.blockLast();
+            two.advance(Duration.ofSeconds(5));
+            Mono<Integer> received = Mono.fromSupplier(two.node("n2").topic(spec)::size);
+            CompletableFuture<Integer> whenReady =
+                    two.node("n2").topic(spec).ready().then(received).toFuture();
+            two.runUntil(whenReady::isDone);
+            assertThat(whenReady).isCompletedWithValue(300);
+            backlog.blockLast();
+            two.loss(0.1);
+            CompletableFuture<Integer> whenLeft =
+                    two.node("n1").leave(Duration.ofMinutes(2)).then(received).toFuture();
+            two.runUntil(whenLeft::isDone);
+            assertThat(whenLeft).isCompletedWithValue(600);
+        }
     }
 }
