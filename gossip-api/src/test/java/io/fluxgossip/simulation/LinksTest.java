@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +118,23 @@ class LinksTest {
         double perSecondAndNode = (opened(idle) - before) / 300.0 / nodes;
         System.err.printf("%d idle nodes: %.3f connections a second and node%n", nodes, perSecondAndNode);
         assertThat(perSecondAndNode).isLessThanOrEqualTo(0.1);
+    }
+
+    @Test
+    void atRestHoldersAlsoCompareWithThoseWhoAreNoNeighbours() {
+        Set<List<NodeId>> compared = new HashSet<>();
+        start(8, Mode.sync(), Dissemination.flood(Topology.ring()));
+        simulation.advance(Duration.ofMinutes(3));
+        simulation.observe(new Observer() {
+            @Override
+            public void sent(NodeView from, NodeId to, Message message) {
+                if (message instanceof Message.Exchange) {
+                    compared.add(List.of(from.id(), to));
+                }
+            }
+        });
+        simulation.advance(Duration.ofMinutes(15));
+        assertThat(compared).hasSize(8 * 7);
     }
 
     private static long opened(List<SimulatedNode> nodes) {

@@ -60,7 +60,7 @@ final class HolderTurns {
             return null;
         }
         oldest.lastMillis = context.nowMillis();
-        return oldest.selection.next();
+        return oldest.selection.nextAtRest();
     }
 
     /** A turn follows the holders of one topic, so it is replaced when those have changed. */

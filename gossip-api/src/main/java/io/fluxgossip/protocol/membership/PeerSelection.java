@@ -20,6 +20,9 @@ public final class PeerSelection {
     /** Rounds from one that may open a connection to the next, when there is no room for more. */
     private static final int ROUNDS_PER_DIAL = 20;
 
+    /** Turns at rest from one that opens a connection to the next, if an open connection can be used instead. */
+    private static final int RESTING_TURNS_PER_DIAL = 4;
+
     private final CoreContext context;
     private final Peers peers;
     private final Connected connected;
@@ -80,16 +83,23 @@ public final class PeerSelection {
         if (peers.isEmpty()) {
             return null;
         }
-        return context.config().selection() == Selection.UNIFORM ? anyone() : nextInTurn();
+        return context.config().selection() == Selection.UNIFORM
+                ? anyone()
+                : nextInTurn(connected.hasRoom() ? 1 : ROUNDS_PER_DIAL);
+    }
+
+    /** Prefers open connections even if there is room: at rest, a new one would be closed before its second use. */
+    public @Nullable NodeId nextAtRest() {
+        return peers.isEmpty() ? null : nextInTurn(RESTING_TURNS_PER_DIAL);
     }
 
     private NodeId anyone() {
         return peers.get(context.chance().nextInt(peers.size()));
     }
 
-    private NodeId nextInTurn() {
+    private NodeId nextInTurn(int roundsPerDial) {
         roundsSinceDial++;
-        boolean mayDial = roundsSinceDial >= ROUNDS_PER_DIAL || connected.hasRoom();
+        boolean mayDial = roundsSinceDial >= roundsPerDial;
         NodeId next = nextInOrder();
         // a pass may begin with the last one of the one before, and so with all the others in between
         int most = 2 * peers.size();
