@@ -19,7 +19,8 @@ final class TlsErrorText {
 
     /** Of the innermost cause that is known. */
     static String of(Throwable failure) {
-        String text = GossipException.reasonOf(failure);
+        // Newer JDKs begin the message with the name of the alert in brackets.
+        String text = GossipException.reasonOf(failure).replaceFirst("^\\([a-z_]+\\) ", "");
         if (has(failure, CertificateExpiredException.class)) {
             return "the certificate has expired (" + text + ")";
         }
