@@ -1,5 +1,7 @@
 package io.fluxgossip.benchmarks.views;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.config.QueryCacheConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
@@ -44,7 +46,11 @@ public final class FilterRates {
 
     /** Measures both libraries with this many keys, a multiple of 1,000. */
     public static List<Row> measure(int keys) {
-        HazelcastInstance member = Hazelcast.newHazelcastInstance(HazelcastPeer.config(0, Ports.free()));
+        QueryCacheConfig whole = new QueryCacheConfig("up");
+        whole.getEvictionConfig().setSize(2 * keys); // by default it keeps 10,000 rows only
+        Config config = HazelcastPeer.config(0, Ports.free());
+        config.getMapConfig("rows").addQueryCacheConfig(whole);
+        HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
         try (GossipNode node = RSocketGossip.cluster("benchmark").startNow(LIMIT)) {
             Topic<String, String> topic = node.topic(TopicSpec.of("rows", Codec.utf8(), Codec.utf8()));
             AtomicInteger matching = new AtomicInteger();
