@@ -66,7 +66,7 @@ final class EventChecks {
     private static final class Opening {
         private final int index;
         private final List<Sent> sent = new ArrayList<>();
-        private @Nullable Duration ready;
+
         private @Nullable Duration ended;
         private @Nullable NodeId sender;
 
@@ -109,7 +109,6 @@ final class EventChecks {
     void opened(EventTopic<String> topic) {
         Opening opening = new Opening(openings.size());
         openings.put(topic, opening);
-        topic.ready().subscribe(null, closed -> {}, () -> opening.ready = clock.get());
     }
 
     private Opening of(EventTopic<String> topic) {
@@ -241,10 +240,7 @@ final class EventChecks {
 
     /** @param heard the highest number that any subscriber of a node that is up has heard of */
     private void check(Log log, Opening from, int heard) {
-        if (log.at.ready == null) {
-            return;
-        }
-        Duration begin = log.since.compareTo(log.at.ready) > 0 ? log.since : log.at.ready;
+        Duration begin = log.since;
         int before = (int) from.sent.stream()
                 .filter(sent -> sent.at().compareTo(begin) <= 0)
                 .count();

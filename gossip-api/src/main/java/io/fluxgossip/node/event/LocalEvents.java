@@ -16,6 +16,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.stream.EventPosition;
 import io.fluxgossip.node.topic.LocalTopic;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,15 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) imple
 
     @Override
     public Flux<Event<T>> events() {
-        return topic.events().feed().flux(this::read, false);
+        return Flux.defer(() -> from(position(/* fromKept= */ false)));
+    }
+
+    private EventPosition position(boolean fromKept) {
+        return topic.events().feed().position(topic.calls().loop().now(), fromKept);
+    }
+
+    private Flux<Event<T>> from(EventPosition position) {
+        return topic.events().feed().flux(this::read, position);
     }
 
     @Override
@@ -95,7 +104,7 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) imple
 
     @Override
     public Flux<Event<T>> replay() {
-        return ready().thenMany(Flux.defer(() -> topic.events().feed().flux(this::read, true)));
+        return Flux.defer(() -> ready().thenMany(from(position(/* fromKept= */ true))));
     }
 
     /** The element for an event; null if it is for other members. */

@@ -5,6 +5,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.store.Store;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -33,12 +34,18 @@ public final class EventFeed {
     }
 
     /**
-     * Emits events from now on.
+     * Returns the position of a subscriber that begins now.
      *
      * @param fromKept whether it begins with events that are still held
      */
-    public <T> Flux<Event<T>> flux(Reader<T> read, boolean fromKept) {
-        return subscribers.flux(subscriber -> new EventSubscription<>(subscriber, this, read, fromKept));
+    public EventPosition position(long nowMillis, boolean fromKept) {
+        Senders known = senders;
+        return new EventPosition(known == null ? List.of() : known.all(), nowMillis, fromKept);
+    }
+
+    /** Emits the events from a position on, for one subscriber at a time. */
+    public <T> Flux<Event<T>> flux(Reader<T> read, EventPosition position) {
+        return subscribers.flux(subscriber -> new EventSubscription<>(subscriber, this, read, position));
     }
 
     Subscribers subscribers() {

@@ -7,24 +7,19 @@ import io.fluxgossip.protocol.event.Arrivals;
 import io.fluxgossip.protocol.event.Sender;
 import io.fluxgossip.protocol.event.Senders;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 
 /**
- * One subscriber of events. It knows the number of the next event of each sender, and follows the {@link Arrivals}. If
+ * One subscriber of events. It advances an {@link EventPosition}, and follows the {@link Arrivals}. If
  * it is too slow for that, it reads the events of all senders once, and then follows again.
  */
 final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     private final EventFeed feed;
     private final Reader<T> read;
-    private final boolean fromKept;
-
-    /** The number of the next event, by sender. */
-    private final Map<Sender, Long> next = new HashMap<>();
+    private final EventPosition position;
 
     /** The next arrival. */
     private long place;
@@ -37,33 +32,17 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     private long upTo;
 
-    /** An event that follows a number of missed ones. */
-    private @Nullable Event<T> held;
-
-    EventSubscription(CoreSubscriber<? super Event<T>> subscriber, EventFeed feed, Reader<T> read, boolean fromKept) {
+    EventSubscription(
+            CoreSubscriber<? super Event<T>> subscriber, EventFeed feed, Reader<T> read, EventPosition position) {
         super(subscriber, feed.subscribers());
         this.feed = feed;
         this.read = read;
-        this.fromKept = fromKept;
+        this.position = position;
         Senders known = feed.senders();
-        if (known != null) { // Otherwise the topic is not open yet, and the subscriber receives everything.
-            begin(known);
-        }
-    }
-
-    private void begin(Senders known) {
-        place = known.arrivals().count();
-        for (Sender sender : known.all()) {
-            next.put(sender, fromKept ? sender.first() : sender.settled() + 1);
-        }
-        if (fromKept) {
+        if (known != null) { // Otherwise the topic is not open yet, and nothing has arrived.
+            place = known.arrivals().count();
             all = known.all().iterator();
         }
-    }
-
-    @Override
-    void release() {
-        next.clear();
     }
 
     @Override
@@ -72,11 +51,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
         if (known == null) {
             return null;
         }
-        if (held != null) {
-            Event<T> event = held;
-            held = null;
-            return event;
-        }
+
         while (reading != null || select(known)) {
             Event<T> event = readOn(reading);
             if (event != null) {
@@ -112,29 +87,29 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     /** The next event of this sender, or the number of those that are missing before it; null if there is none. */
     private @Nullable Event<T> readOn(@Nullable Sender sender) {
-        if (sender == null) {
+        if (sender == null || sender.isForgotten()) {
             return null;
         }
-        long number = next.getOrDefault(sender, 0L);
-        number = fromKept ? Math.max(1, number) : Math.max(sender.base() + 1, number);
+        long number = position.next(sender);
         long missed = 0;
         Event<T> event = null;
         while (event == null && number <= upTo) {
             Entry entry = feed.store().get(sender.keyOf(number));
-            if (entry != null && !entry.isTombstone()) {
+            if (entry == null || entry.isTombstone()) {
+                long held = Math.min(upTo + 1, Math.max(number + 1, sender.first()));
+                missed += Math.max(0, held - Math.max(number, position.firstExpected(sender)));
+                number = held;
+            } else if (missed == 0) {
                 event = read.read(sender.id(), number, entry);
                 number++;
             } else {
-                long held = Math.min(upTo + 1, Math.max(number + 1, sender.first()));
-                missed += held - number;
-                number = held;
+                break;
             }
         }
-        next.put(sender, number);
+        position.advance(sender, number, event != null || missed > 0);
         if (missed == 0) {
             return event;
         }
-        held = event;
         feed.noteMissed(missed);
         return new Event.Missed<>(sender.id(), missed);
     }

@@ -38,6 +38,7 @@ public final class EventLog {
     private final Replica replica;
     private final long maxBytes;
     private final EventFeed feed;
+    private final long createdMillis;
 
     // Within the loop:
 
@@ -51,6 +52,7 @@ public final class EventLog {
         this.codec = codec;
         this.replica = replica;
         this.maxBytes = maxBytes;
+        this.createdMillis = loop.now();
         this.feed = new EventFeed(replica, loop.timers(), loop.delivery());
     }
 
@@ -155,12 +157,13 @@ public final class EventLog {
 
     public void opened(Senders known) {
         senders = known;
+        known.opened(createdMillis);
         feed.opened(known);
     }
 
-    /** The topic is ready: from here on subscribers receive or miss each event. */
+    /** The topic is ready: events that arrive from here on are new. */
     void ready() {
-        Objects.requireNonNull(senders, "the topic is open").follow();
+        Objects.requireNonNull(senders, "the topic is open").ready();
     }
 
     /** Events have arrived or expired. */

@@ -60,7 +60,7 @@ public final class KeptEvents {
         this.topic = topic;
         this.replica = replica;
         this.peers = peers;
-        this.senders = new Senders(replica);
+        this.senders = new Senders(context, replica);
         this.timers = new ExpiryTimers(context, topic.name());
     }
 

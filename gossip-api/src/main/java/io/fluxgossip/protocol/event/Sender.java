@@ -3,8 +3,12 @@ package io.fluxgossip.protocol.event;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.store.Store;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,27 +17,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sender {
 
+    /** Number of moments in {@link #published}. Without a moment, a subscriber begins with earlier events. */
+    private static final int MAX_MOMENTS = 1_024;
+
     private final NodeId id;
     private final Bytes prefix;
 
-    /** Events up to this number belong to the time before this node followed the sender. */
-    private volatile long base;
+    /** For events that arrived before the topic was ready: all up to this number were published by this time. */
+    private final NavigableMap<Long, Long> published = new ConcurrentSkipListMap<>();
 
-    /** Each event up to this number has arrived, or will not arrive. */
     private volatile long settled;
+    private volatile long first = 1;
+    private volatile boolean forgotten;
 
-    /** No event with a lower number is held. */
-    private volatile long first;
-
-    // Of the core alone:
-
-    private boolean followed;
+    // Used by the core alone:
 
     /** The event with the highest number; without its value when it has expired. */
     private @Nullable Entry newest;
 
     /** Events that have arrived before an earlier one, by number. */
     private final NavigableMap<Long, Entry> waiting = new TreeMap<>();
+
+    /** Events behind {@link #first} that were given up: the first number of each gap, and the number after it. */
+    private final Map<Long, Long> gaps = new HashMap<>();
 
     /** The history that contains the last settled event. */
     private NodeId history;
@@ -58,9 +64,10 @@ public final class Sender {
         return EventKey.of(prefix, number);
     }
 
-    /** Returns the number of the last event that belongs to the time before this node followed the sender. */
-    public long base() {
-        return base;
+    /** Returns a number up to which all events are known to be older than this time of the node's steady clock. */
+    public long lastBefore(long millis) {
+        Map.Entry<Long, Long> moment = published.lowerEntry(millis);
+        return moment == null ? 0 : moment.getValue();
     }
 
     /** Returns the number up to which each event has arrived, or will not arrive. */
@@ -68,9 +75,14 @@ public final class Sender {
         return settled;
     }
 
-    /** Returns a number below which no event is held. */
+    /** Returns the number of the first settled event that is held, or the one after the settled ones. */
     public long first() {
         return first;
+    }
+
+    /** Whether the sender has been gone for so long that subscribers need not remember it. */
+    public boolean isForgotten() {
+        return forgotten;
     }
 
     // Within the core
@@ -89,18 +101,6 @@ public final class Sender {
         newest = entry;
     }
 
-    boolean isFollowed() {
-        return followed;
-    }
-
-    /** From here on each event counts: it is received or missed. */
-    void follow() {
-        followed = true;
-        base = newestNumber();
-        settled = base;
-        history = newest == null ? id : newest.origin();
-    }
-
     NavigableMap<Long, Entry> waiting() {
         return waiting;
     }
@@ -109,12 +109,40 @@ public final class Sender {
         return history;
     }
 
+    /** Notes that all events up to this number were published at this time or earlier. */
+    void notePublished(long number, long millis) {
+        if (published.size() < MAX_MOMENTS) {
+            published.put(millis, number);
+        }
+        published.tailMap(millis, false).clear();
+    }
+
     void settle(long number, NodeId in) {
+        if (number > settled + 1) {
+            gaps.put(settled + 1, number);
+        }
         history = in;
         settled = number;
     }
 
-    void first(long number) {
-        first = number;
+    /** Advances {@link #first} over events that are not held. */
+    void skipEnded(Store store) {
+        long next = first;
+        while (next <= settled) {
+            Long afterGap = gaps.remove(next);
+            if (afterGap == null && isHeld(store.get(keyOf(next)))) {
+                break;
+            }
+            next = afterGap == null ? next + 1 : afterGap;
+        }
+        first = next;
+    }
+
+    private static boolean isHeld(@Nullable Entry event) {
+        return event != null && !event.isTombstone();
+    }
+
+    void forget() {
+        forgotten = true;
     }
 }

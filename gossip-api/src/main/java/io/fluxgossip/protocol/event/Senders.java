@@ -2,6 +2,8 @@ package io.fluxgossip.protocol.event;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Senders {
 
-    /** Expired events that are looked up at once to find the first that is held. */
-    private static final int MAX_STEPS = 64;
+    /** Lifetimes are passed on in whole milliseconds, so the age of an event may be too high by this much. */
+    private static final long ROUNDING_MILLIS = 10;
+
+    /** Largest difference between the clocks by which two members date their writes. */
+    private static final long CLOCKS_APART_MILLIS = 2_000;
+
+    private final CoreContext context;
 
     private final Replica replica;
     private final Arrivals arrivals = new Arrivals();
@@ -37,7 +45,11 @@ public final class Senders {
 
     private boolean ready;
 
-    Senders(Replica replica) {
+    /** Subscribers may have begun this early: when the application asked for the topic. */
+    private long openedMillis;
+
+    Senders(CoreContext context, Replica replica) {
+        this.context = context;
         this.replica = replica;
     }
 
@@ -56,17 +68,21 @@ public final class Senders {
         Sender self = own;
         if (self == null) {
             self = new Sender(replica.writer());
-            self.follow();
+
             byPrefix.put(self.prefix(), self);
             own = self;
         }
         return self.keyOf(self.newestNumber() + 1 + offset);
     }
 
-    /** Within the core: the topic is ready. Events that are known until now do not count as new. */
-    public void follow() {
+    /** Within the core: no subscription is older than this time of the steady clock. */
+    public void opened(long millis) {
+        openedMillis = millis;
+    }
+
+    /** Within the core: the topic is ready, so all events that arrive from here on count as new. */
+    public void ready() {
         ready = true;
-        all().stream().filter(sender -> !sender.isFollowed()).forEach(Sender::follow);
     }
 
     private @Nullable Sender of(Bytes key) {
@@ -84,10 +100,7 @@ public final class Senders {
             return null;
         }
         Sender sender = new Sender(EventKey.senderOf(EventKey.prefixOf(key)));
-        sender.first(ready ? 1 : EventKey.numberOf(key));
-        if (ready) {
-            sender.follow();
-        }
+
         byPrefix.put(sender.prefix(), sender);
         return sender;
     }
@@ -113,11 +126,7 @@ public final class Senders {
         } else if (event.isTombstone()) {
             replica.forget(event);
         }
-        if (sender.isFollowed()) {
-            arrive(sender, number, event);
-        } else {
-            sender.first(Math.min(sender.first(), number));
-        }
+        arrive(sender, number, event);
         return true;
     }
 
@@ -139,20 +148,49 @@ public final class Senders {
 
     /**
      * Whether all that precedes an event in its history is known. That history contains the previous events of the
-     * sender unless the sender, or a node that has copied its events, has begun a new history since.
+     * sender unless the sender, or a node that has copied its events, has begun a new history since. A node that is not
+     * ready has not seen the earlier histories, and does not wait for them.
      */
     private boolean isNothingMissingBefore(Sender sender, Entry event) {
-        return event.origin().equals(sender.history())
-                && event.origin().life().equals(sender.id().life())
-                && replica.watermark(event.origin()) >= event.timestamp();
+        boolean isSameHistory = event.origin().equals(sender.history())
+                && event.origin().life().equals(sender.id().life());
+        return (isSameHistory || !ready) && replica.watermark(event.origin()) >= event.timestamp();
     }
 
     private void settle(Sender sender, long number, Entry event) {
-        if (sender.first() > sender.settled()) {
-            sender.first(number);
+        if (!ready) {
+            noteAge(sender, number, event);
         }
+        boolean holdsNone = sender.first() > sender.settled();
         sender.settle(number, event.origin());
+        if (holdsNone) {
+            sender.skipEnded(replica);
+        }
         arrivals.add(sender, number);
+    }
+
+    /**
+     * A topic that is not ready receives old and new events alike, and their age decides who receives them. The
+     * remaining lifetime shows the age without comparing clocks. The time on the network is missing from it, so an
+     * event never seems older than it is.
+     */
+    private void noteAge(Sender sender, long number, Entry event) {
+        Lease lease = Objects.requireNonNull(event.lease(), "events expire");
+        // In a full topic, events that are gone may have been dropped for room instead of having expired.
+        long ageOfGone = replica.isHalfFull() ? 0 : lease.ttlMillis();
+        if (event.isTombstone()) {
+            long byClocks = context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS;
+            noteAge(sender, number, Math.max(ageOfGone, byClocks));
+        } else {
+            if (number > sender.settled() + 1) {
+                noteAge(sender, number - 1, ageOfGone);
+            }
+            noteAge(sender, number, lease.ttlMillis() - (lease.endMillis() - context.leaseMillis()));
+        }
+    }
+
+    private void noteAge(Sender sender, long number, long ageMillis) {
+        sender.notePublished(number, Math.max(openedMillis - 1, context.nowMillis() - ageMillis + ROUNDING_MILLIS));
     }
 
     /** More may be known of histories: events that have waited for that are passed on. */
@@ -208,21 +246,13 @@ public final class Senders {
     void ended(Bytes key) {
         Sender sender = of(key);
         if (sender != null && sender.first() == EventKey.numberOf(key)) {
-            long next = sender.first() + 1;
-            for (int steps = 0; steps < MAX_STEPS && next <= sender.settled() && !isHeld(sender.keyOf(next)); steps++) {
-                next++;
-            }
-            sender.first(next);
+            sender.skipEnded(replica);
         }
-    }
-
-    private boolean isHeld(Bytes key) {
-        Entry entry = replica.get(key);
-        return entry != null && !entry.isTombstone();
     }
 
     /** Nothing is remembered of a sender any more. */
     void forget(Sender sender) {
+        sender.forget();
         byPrefix.remove(sender.prefix());
         incomplete.remove(sender);
         last = null;

@@ -258,6 +258,11 @@ public final class Replica implements Store {
         return !merge.isFull();
     }
 
+    /** Whether the entries take more than half of the bytes that they may take. */
+    public boolean isHalfFull() {
+        return merge.isHalfFull();
+    }
+
     /** Peers are to send refused entries once more. */
     public void askForRefused() {
         merge.askForRefused();

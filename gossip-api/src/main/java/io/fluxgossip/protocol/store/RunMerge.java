@@ -307,6 +307,10 @@ final class RunMerge {
         return keyIndex.entries().size() - keyIndex.tombstones();
     }
 
+    boolean isHalfFull() {
+        return keyIndex.bytes() > limits.maxBytes() / 2;
+    }
+
     boolean isFull() {
         return keys() >= limits.maxKeys() || keyIndex.bytes() >= limits.maxBytes() || isOutOfMemory.getAsBoolean();
     }

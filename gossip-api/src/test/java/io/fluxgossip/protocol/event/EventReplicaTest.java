@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A replica of events: what expires leaves nothing behind. */
@@ -42,8 +45,9 @@ class EventReplicaTest {
     /** After a clock fault a sender writes to a new history. Its earlier events can still be on their way. */
     @Test
     void anEventOfANewHistoryWaitsForTheOnesBeforeIt() {
-        Senders senders = new Senders(replica);
-        senders.follow();
+        Senders senders =
+                new Senders(new CoreContext(NodeConfig.of(replica.writer()), new SplittableRandom(1)), replica);
+        senders.ready();
         senders.add(applied(event(1)));
         NodeId next = SENDER.nextHistory();
         Bytes key = EventKey.of(EventKey.prefixOf(SENDER), 3);
