@@ -3,17 +3,11 @@ package io.fluxgossip.codec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Names;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Set;
 import java.util.function.Function;
 import reactor.util.Logger;
 import reactor.util.Loggers;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -30,7 +24,7 @@ public record JsonFormat<T>(ObjectMapper mapper, JavaType type, boolean isStrict
     private static final ClassValue<JsonMapper> STANDARD =
             cached(type -> JsonMapper.builder().build());
 
-    private static final ClassValue<JsonMapper> STRICT = cached(type -> sorting());
+    private static final ClassValue<JsonMapper> STRICT = cached(type -> SortedJson.mapper());
 
     private static final ClassValue<Checks> CHECKS = cached(type -> new Checks());
 
@@ -136,39 +130,6 @@ public record JsonFormat<T>(ObjectMapper mapper, JavaType type, boolean isStrict
                                 codec,
                                 type));
             }
-        }
-    }
-
-    // The strict mapper
-
-    /** Writes the same bytes for equal objects. */
-    private static JsonMapper sorting() {
-        SortedElements elements = new SortedElements();
-        JsonMapper mapper = JsonMapper.builder()
-                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-                .addModule(new SimpleModule().addSerializer(elements))
-                .build();
-        elements.mapper = mapper;
-        return mapper;
-    }
-
-    /** The elements of a set in the order of their JSON. */
-    private static final class SortedElements extends ValueSerializer<Set<?>> {
-
-        private ObjectMapper mapper = JsonMapper.shared();
-
-        @Override
-        public Class<?> handledType() {
-            return Set.class;
-        }
-
-        @Override
-        public void serialize(Set<?> elements, JsonGenerator out, SerializationContext context) {
-            context.writeValue(
-                    out,
-                    elements.stream()
-                            .sorted(Comparator.comparing(mapper::writeValueAsString))
-                            .toList());
         }
     }
 }

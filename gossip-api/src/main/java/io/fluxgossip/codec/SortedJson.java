@@ -1,0 +1,213 @@
+package io.fluxgossip.codec;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.jdk.MapSerializer;
+import tools.jackson.databind.ser.std.StdContainerSerializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
+
+/**
+ * Makes Jackson write equal sets and maps alike. The order is part of stored keys, so it must not change: elements are
+ * sorted by their JSON, comparable keys by their natural order, and other keys by their text.
+ */
+final class SortedJson extends ValueSerializerModifier {
+
+    private static final long serialVersionUID = 1;
+
+    private final transient JsonMapper mapper;
+
+    private SortedJson() {
+        mapper = JsonMapper.builder()
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .addModule(new SimpleModule().setSerializerModifier(this))
+                .build();
+    }
+
+    /** Returns a mapper that writes the same bytes for equal objects. */
+    static JsonMapper mapper() {
+        return new SortedJson().mapper;
+    }
+
+    @Override
+    public ValueSerializer<?> modifyCollectionSerializer(
+            SerializationConfig config,
+            CollectionType type,
+            BeanDescription.Supplier bean,
+            ValueSerializer<?> serializer) {
+        return type.isTypeOrSubTypeOf(Set.class) ? new Elements(type.getContentType(), null) : serializer;
+    }
+
+    @Override
+    public ValueSerializer<?> modifyMapSerializer(
+            SerializationConfig config, MapType type, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+        return serializer instanceof MapSerializer standard
+                        && !type.getKeyType().isTypeOrSubTypeOf(Comparable.class)
+                ? new Entries(standard)
+                : serializer;
+    }
+
+    /** Writes a set, with the type of each element where the declared type asks for that. */
+    private final class Elements extends StdContainerSerializer<Set<?>> {
+        private final JavaType declared;
+
+        /** Writes type names by an annotation of the property; null if it has none. */
+        private final @Nullable TypeSerializer ofProperty;
+
+        Elements(JavaType declared, @Nullable TypeSerializer ofProperty) {
+            super(Set.class);
+            this.declared = declared;
+            this.ofProperty = ofProperty;
+        }
+
+        @Override
+        public void serialize(Set<?> elements, JsonGenerator out, SerializationContext context) {
+            TypeSerializer names = ofProperty != null ? ofProperty : context.findTypeSerializer(declared);
+            if (names != null && areAllOfDefaultType(elements, context)) {
+                names = null;
+            }
+            Comparator<Object> order = Comparator.comparing(mapper::writeValueAsString)
+                    .thenComparing(mapper.writerFor(declared)::writeValueAsString)
+                    .thenComparing(
+                            element -> element == null ? "" : element.getClass().getName());
+            out.writeStartArray(elements);
+            for (Object element : elements.stream().sorted(order).toList()) {
+                write(element, names, out, context);
+            }
+            out.writeEndArray();
+        }
+
+        /** Such sets are readable without type names, and stored keys have none. */
+        private boolean areAllOfDefaultType(Set<?> elements, SerializationContext context) {
+            JsonTypeInfo info = context.introspectClassAnnotations(declared).getAnnotation(JsonTypeInfo.class);
+            return info != null
+                    && elements.stream()
+                            .allMatch(element -> element == null || element.getClass() == info.defaultImpl());
+        }
+
+        private void write(
+                @Nullable Object element,
+                @Nullable TypeSerializer names,
+                JsonGenerator out,
+                SerializationContext context) {
+            if (element == null) {
+                out.writeNull();
+                return;
+            }
+            ValueSerializer<Object> serializer = context.findContentValueSerializer(
+                    context.constructSpecializedType(declared, element.getClass()), null);
+            if (names == null) {
+                serializer.serialize(element, out, context);
+            } else {
+                serializer.serializeWithType(element, out, context, names);
+            }
+        }
+
+        /** An empty set is always written, whatever {@code @JsonInclude} says: stored keys contain it. */
+        @Override
+        public boolean isEmpty(SerializationContext context, Set<?> elements) {
+            return false;
+        }
+
+        @Override
+        public JavaType getContentType() {
+            return declared;
+        }
+
+        @Override
+        public @Nullable ValueSerializer<?> getContentSerializer() {
+            return null;
+        }
+
+        @Override
+        public boolean hasSingleElement(Set<?> elements) {
+            return elements.size() == 1;
+        }
+
+        @Override
+        protected StdContainerSerializer<?> _withValueTypeSerializer(TypeSerializer names) {
+            return new Elements(declared, names);
+        }
+    }
+
+    /** Sorts a map whose keys Jackson cannot compare, and leaves the rest to Jackson. */
+    private final class Entries extends StdContainerSerializer<Map<?, ?>> {
+        private final MapSerializer standard;
+
+        Entries(MapSerializer standard) {
+            super(Map.class);
+            this.standard = standard;
+        }
+
+        private Map<?, ?> sorted(Map<?, ?> map) {
+            if (map.size() < 2
+                    || map instanceof SortedMap
+                    || map.keySet().stream().allMatch(Comparable.class::isInstance)) {
+                return map;
+            }
+            Map<Object, Object> sorted = new LinkedHashMap<>();
+            map.entrySet().stream()
+                    .sorted(Comparator.comparing(entry -> mapper.writeValueAsString(Map.of(entry.getKey(), 0))))
+                    .forEach(entry -> sorted.put(entry.getKey(), entry.getValue()));
+            return sorted;
+        }
+
+        @Override
+        public void serialize(Map<?, ?> map, JsonGenerator out, SerializationContext context) {
+            standard.serialize(sorted(map), out, context);
+        }
+
+        @Override
+        public void serializeWithType(
+                Map<?, ?> map, JsonGenerator out, SerializationContext context, TypeSerializer names) {
+            standard.serializeWithType(sorted(map), out, context, names);
+        }
+
+        @Override
+        public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
+            return new Entries((MapSerializer) standard.createContextual(context, property));
+        }
+
+        @Override
+        public boolean isEmpty(SerializationContext context, Map<?, ?> map) {
+            return standard.isEmpty(context, map);
+        }
+
+        @Override
+        public JavaType getContentType() {
+            return standard.getContentType();
+        }
+
+        @Override
+        public ValueSerializer<?> getContentSerializer() {
+            return standard.getContentSerializer();
+        }
+
+        @Override
+        public boolean hasSingleElement(Map<?, ?> map) {
+            return map.size() == 1;
+        }
+
+        @Override
+        protected StdContainerSerializer<?> _withValueTypeSerializer(TypeSerializer names) {
+            return new Entries((MapSerializer) standard.withValueTypeSerializer(names));
+        }
+    }
+}
