@@ -90,6 +90,9 @@ final class JournalFile implements AutoCloseable {
         } catch (IOException unreachable) {
             throw new StorageException("the journal " + path + " cannot be reached: " + unreachable, unreachable);
         }
+        if (Files.isRegularFile(path) && path.toFile().length() == 0) {
+            LOG.warn("the journal {} is empty: its first start was interrupted, or its content is lost", path);
+        }
         try {
             return openWhole(path, cluster, node);
         } catch (RuntimeException | AssertionError failure) { // MVStore asserts what it reads
@@ -107,6 +110,11 @@ final class JournalFile implements AutoCloseable {
     private static JournalFile openWhole(Path path, String cluster, String node) {
         @Nullable MVStore store = null;
         try {
+            if (path.toFile().length() > 0) {
+                store = openForReading(path);
+                Truncation.check(store);
+                abandon(store);
+            }
             store = openStore(path);
             Owner.of(cluster, node).claim(store, path);
             checkRecords(store);
@@ -128,7 +136,8 @@ final class JournalFile implements AutoCloseable {
         }
         @Nullable MVStore store = null;
         try {
-            store = new MVStore.Builder().fileName(path.toString()).readOnly().open();
+            store = openForReading(path);
+            Truncation.check(store);
             JournalFile journal = new JournalFile(path, store);
             journal.owner();
             checkRecords(store);
@@ -150,6 +159,10 @@ final class JournalFile implements AutoCloseable {
         if (store != null) {
             store.closeImmediately();
         }
+    }
+
+    private static MVStore openForReading(Path path) {
+        return new MVStore.Builder().fileName(path.toString()).readOnly().open();
     }
 
     private static MVStore openStore(Path path) {
@@ -227,7 +240,7 @@ final class JournalFile implements AutoCloseable {
         int saved = 0;
         @Nullable MVStore old = null;
         try {
-            old = new MVStore.Builder().fileName(aside.toString()).readOnly().open();
+            old = openForReading(aside);
             for (Generation generation : generations(old)) {
                 saved += copyWhatIsWhole(old, generation);
             }
