@@ -3,6 +3,7 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{HH:mm:ss.SSS} [%thread] %level %logger{1} - %msg%n</pattern>
     </encoder>
   </appender>

@@ -6,15 +6,14 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
 import io.fluxgossip.Member;
 import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
-import java.io.BufferedReader;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -74,14 +73,18 @@ final class Console {
 
     /** Replies to line after line until the node has left; goes on without commands if there are no more. */
     void converse(InputStream commands, JsonLines replies) throws IOException {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(commands, StandardCharsets.UTF_8));
+        Utf8Lines lines = new Utf8Lines(commands);
         while (!hasLeft) {
-            String line = lines.readLine();
-            if (line == null) {
-                node.onDispose().block();
-                return;
+            try {
+                String line = lines.next();
+                if (line == null) {
+                    node.onDispose().block();
+                    return;
+                }
+                replies.write(replyTo(line));
+            } catch (CharConversionException malformed) {
+                replies.write(error(String.valueOf(malformed.getMessage())));
             }
-            replies.write(replyTo(line));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.fluxgossip.examples.cli;
 
+import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.mvstore.JournalDump.Value;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,9 +20,6 @@ final class DumpLines {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String TTL = "ttlMillis";
-
-    /** Editors of some systems put it in front of a text. */
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private DumpLines() {}
 
@@ -50,18 +47,15 @@ final class DumpLines {
      *
      * @throws BadArgumentException naming the first line that is wrong, and why
      */
-    static List<Value> read(BufferedReader in) throws IOException {
+    static List<Value> read(Utf8Lines in) throws IOException {
         List<Value> values = new ArrayList<>();
-        int number = 0;
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-            number++;
-            String json = number == 1 && line.indexOf(BYTE_ORDER_MARK) == 0 ? line.substring(1) : line;
+        for (String json = in.next(); json != null; json = in.next()) {
             if (!json.isBlank()) {
                 try {
                     values.add(value(JSON.readTree(json)));
                 } catch (JacksonException | IllegalArgumentException wrong) {
                     throw new BadArgumentException(
-                            "line " + number + " is none that --dump has written: " + wrong.getMessage());
+                            "line " + in.number() + " is none that --dump has written: " + wrong.getMessage());
                 }
             }
         }

@@ -3,13 +3,12 @@ package io.fluxgossip.examples.cli;
 import io.fluxgossip.examples.maelstrom.Conduct;
 import io.fluxgossip.examples.maelstrom.MaelstromNode;
 import io.fluxgossip.examples.maelstrom.Workload;
+import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Reconciliation;
-import java.io.BufferedReader;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -93,12 +92,23 @@ final class MaelstromCommand implements Callable<Integer> {
         JsonLines out = new JsonLines(System.out);
         MaelstromNode node =
                 new MaelstromNode(asked, conduct, Schedulers.parallel(), UnaryOperator.identity(), out::write);
-        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-            node.take(line);
-        }
+        serve(new Utf8Lines(System.in), node);
         node.close();
         return 0;
+    }
+
+    private static void serve(Utf8Lines in, MaelstromNode node) throws IOException {
+        while (true) {
+            try {
+                String line = in.next();
+                if (line == null) {
+                    return;
+                }
+                node.take(line);
+            } catch (CharConversionException malformed) {
+                System.err.println(malformed.getMessage() + ", and is ignored");
+            }
+        }
     }
 
     Workload workload() {

@@ -1,5 +1,8 @@
 package io.fluxgossip.examples.cli;
 
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Set;
 import picocli.AutoComplete.GenerateCompletion;
@@ -31,7 +34,13 @@ public final class Main {
     private static final Set<String> FOR_PACKAGERS = Set.of("generate-completion", "gen-manpage");
 
     public static void main(String[] args) {
-        System.exit(commandLine().execute(args));
+        // Without a locale the JVM would write ASCII, with a question mark for each other letter.
+        System.setOut(new PrintStream(System.out, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8));
+        System.exit(commandLine()
+                .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
+                .execute(args));
     }
 
     static CommandLine commandLine() {

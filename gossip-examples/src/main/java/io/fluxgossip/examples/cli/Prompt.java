@@ -1,11 +1,10 @@
 package io.fluxgossip.examples.cli;
 
-import java.io.BufferedReader;
+import io.fluxgossip.examples.page.Utf8Lines;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** Reads commands that a person types for a node, and prints the results as text. */
@@ -15,15 +14,19 @@ record Prompt(Console console, PrintStream out) {
 
     /** Until {@code quit}, the end of the input, or until the node has left. */
     void converse(InputStream commands) throws IOException {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(commands, StandardCharsets.UTF_8));
+        Utf8Lines lines = new Utf8Lines(commands);
         while (!console.hasLeft()) {
             out.print("> ");
             out.flush();
-            String line = lines.readLine();
-            if (line == null || line.strip().equals(QUIT)) {
-                return;
+            try {
+                String line = lines.next();
+                if (line == null || line.strip().equals(QUIT)) {
+                    return;
+                }
+                answer(line.strip());
+            } catch (CharConversionException malformed) {
+                out.println(malformed.getMessage());
             }
-            answer(line.strip());
         }
     }
 

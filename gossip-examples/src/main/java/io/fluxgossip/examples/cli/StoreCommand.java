@@ -1,14 +1,13 @@
 package io.fluxgossip.examples.cli;
 
+import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.mvstore.JournalDump;
 import io.fluxgossip.mvstore.JournalDump.Value;
 import io.fluxgossip.mvstore.MvStorage;
-import java.io.BufferedReader;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,7 +70,7 @@ final class StoreCommand implements Callable<Integer> {
         try {
             if (task.restore) {
                 String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
-                JournalDump restored = new JournalDump(cluster, node, DumpLines.read(standardInput()));
+                JournalDump restored = new JournalDump(cluster, node, DumpLines.read(new Utf8Lines(System.in)));
                 restored.write(file);
                 out.println(restored.values().size() + " keys are in " + file);
             } else if (task.drop != null) {
@@ -81,15 +80,15 @@ final class StoreCommand implements Callable<Integer> {
                 JournalDump dump = JournalDump.read(file);
                 (task.dump ? dump.values().stream().map(DumpLines::write) : summary(dump)).forEach(out::println);
             }
+        } catch (CharConversionException malformed) {
+            throw new BadArgumentException(malformed.getMessage() + "; nothing was restored");
         } catch (StorageException refused) {
             throw new CommandFailedException(String.valueOf(refused.getMessage()));
         }
-        out.flush();
+        if (out.checkError()) {
+            throw new CommandFailedException("standard output could not be written, so it is incomplete");
+        }
         return 0;
-    }
-
-    private static BufferedReader standardInput() {
-        return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     }
 
     private static Stream<String> summary(JournalDump dump) {

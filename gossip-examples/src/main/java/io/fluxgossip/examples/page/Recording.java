@@ -1,8 +1,9 @@
 package io.fluxgossip.examples.page;
 
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,9 +17,6 @@ public record Recording(List<Event> events) {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Some editors put it in front of a text. */
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     /**
      * Reads a file, in the order in which things have happened.
      *
@@ -27,16 +25,20 @@ public record Recording(List<Event> events) {
      *     short
      */
     public static Recording read(Path file) {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+        List<String> lines = new ArrayList<>();
+        try (InputStream bytes = Files.newInputStream(file)) {
+            Utf8Lines in = new Utf8Lines(bytes);
+            for (String line = in.next(); line != null; line = in.next()) {
+                lines.add(line);
+            }
+        } catch (CharConversionException malformed) {
+            throw new UncheckedIOException("cannot read " + file + ": " + malformed.getMessage(), malformed);
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read " + file, failure);
         }
         List<Event> events = new ArrayList<>();
         for (int number = 1; number <= lines.size(); number++) {
-            String line = lines.get(number - 1);
-            String json = number == 1 && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
+            String json = lines.get(number - 1);
             try {
                 if (!json.isBlank()) {
                     events.add(JSON.readValue(json, Event.class));
