@@ -7,8 +7,11 @@ import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.transport.Transport;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Operators;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -16,40 +19,60 @@ import reactor.util.Loggers;
  * Starts one node: opens the journal, then the port. It owns both until the subscriber receives the node. If the
  * subscriber cancels, the current step is not interrupted, and what it opened is closed afterwards.
  */
-public final class NodeStart {
+public final class NodeStart extends Operators.MonoSubscriber<GossipNode, GossipNode> {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final NodeSettings settings;
     private final @Nullable Storage storage;
     private final Transport transport;
-    private final MonoSink<GossipNode> sink;
+
     private volatile boolean cancelled;
     private volatile @Nullable GossipNode started;
 
+    /** The thread that is passing the node to the subscriber. */
+    private volatile @Nullable Thread emitting;
+
     private NodeStart(
-            NodeSettings settings, @Nullable Storage storage, Transport transport, MonoSink<GossipNode> sink) {
+            NodeSettings settings,
+            @Nullable Storage storage,
+            Transport transport,
+            CoreSubscriber<? super GossipNode> subscriber) {
+        super(subscriber);
         this.settings = settings;
         this.storage = storage;
         this.transport = transport;
-        this.sink = sink;
     }
 
     public static Mono<GossipNode> of(NodeSettings settings, @Nullable Storage storage, Transport transport) {
-        return Mono.create(sink -> new NodeStart(settings, storage, transport, sink).begin());
+        return Mono.fromDirect(subscriber ->
+                new NodeStart(settings, storage, transport, Operators.toCoreSubscriber(subscriber)).begin());
     }
 
     private void begin() {
-        sink.onCancel(this::cancel);
+        actual.onSubscribe(this);
         JournalContents.open(storage, settings, () -> cancelled)
                 .flatMap(this::listen)
-                .contextWrite(context -> context.putAll(sink.contextView()))
+                .contextWrite(context -> context.putAll(actual.currentContext().readOnly()))
                 .subscribe(this::emit, this::fail);
     }
 
-    private void cancel() {
+    /**
+     * A cancellation can cross the node on its way. The subscribers behind {@code subscribe} and {@code block} cancel
+     * only if they have not taken it, so it is closed then. Operators also cancel a source whose value they use.
+     */
+    @Override
+    public void cancel() {
         cancelled = true;
-        GossipNode node = started;
+        super.cancel();
+        boolean isLastSubscriber = actual instanceof Disposable && !(actual instanceof Subscription);
+        if (isLastSubscriber && !Thread.currentThread().equals(emitting)) {
+            discard(started);
+        }
+    }
+
+    @Override
+    protected void discard(@Nullable GossipNode node) {
         if (node != null) {
             node.dispose();
         }
@@ -64,12 +87,10 @@ public final class NodeStart {
     }
 
     private void emit(GossipNode node) {
+        emitting = Thread.currentThread();
         started = node;
-        if (cancelled) {
-            node.dispose();
-        } else {
-            sink.success(node);
-        }
+        complete(node);
+        emitting = null;
     }
 
     private void fail(Throwable failure) {
@@ -79,7 +100,7 @@ public final class NodeStart {
                     settings.config().self(),
                     GossipException.reasonOf(failure));
         } else {
-            sink.error(failure);
+            actual.onError(failure);
         }
     }
 }
