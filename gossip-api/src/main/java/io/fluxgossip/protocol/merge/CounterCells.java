@@ -148,6 +148,16 @@ final class CounterCells implements Cells {
                 .toBytes();
     }
 
+    /** Whether the newest number of a writer stands in the cell of another member, and is not in the base yet. */
+    boolean isAbsorbed(long writer) {
+        if (!absorbed.covers(new Dot(writer, 1))) {
+            return false;
+        }
+        Map<Long, Part> parts = parts();
+        Part known = parts.get(writer);
+        return known != null && known.since != Long.MAX_VALUE && !known.isIn(parts.get(BASE));
+    }
+
     /**
      * The cell of a writer that has counted further. Others may have absorbed what it had until now; it goes on from
      * there, or from 0 if that is in the base.

@@ -38,6 +38,9 @@ final class CounterCleanup implements CellCleanup {
 
     private final Map<Long, Set<Slot>> slots = new HashMap<>();
 
+    /** Counters in which another member has absorbed the number of this node. */
+    private final Set<Slot> toReclaim = new LinkedHashSet<>();
+
     /** @param maxEntryBytes of key and value together */
     CounterCleanup(MergedStore store, Writers writers, long rememberedMinutes, int maxEntryBytes) {
         this.store = store;
@@ -49,6 +52,9 @@ final class CounterCleanup implements CellCleanup {
     @Override
     public void changed(Slot slot, Entry entry) {
         long writer = Slot.writerOf(entry.key());
+        if (cellsOf(slot).isAbsorbed(writers.own())) {
+            toReclaim.add(slot);
+        }
         if (!entry.isTombstone() && !entry.expires()) {
             slots.computeIfAbsent(writer, first -> new LinkedHashSet<>()).add(slot);
             return;
@@ -76,12 +82,29 @@ final class CounterCleanup implements CellCleanup {
         });
         List<PendingWrite> writes = new ArrayList<>();
         due.forEach(slot -> absorb(slot, writes));
+        toReclaim.stream().limit(SLICE).toList().forEach(slot -> reclaim(slot, writes));
         return writes;
+    }
+
+    private CounterCells cellsOf(Slot slot) {
+        return (CounterCells) store.cellsOf(slot.key());
+    }
+
+    /**
+     * A writer that was taken to be gone writes its number again. Otherwise the absorbed number would become part of
+     * the base days later, and count twice if the writer continued from it at that moment.
+     */
+    private void reclaim(Slot slot, List<PendingWrite> writes) {
+        toReclaim.remove(slot);
+        if (cellsOf(slot).isAbsorbed(writers.own())) {
+            Bytes cell = cellsOf(slot).add(writers.next(writers.own()), 0);
+            writes.add(PendingWrite.thatFreesRoom(slot.cellOf(writers.own()), cell));
+        }
     }
 
     private void absorb(Slot slot, List<PendingWrite> writes) {
         long nowMinutes = TimeUnit.MILLISECONDS.toMinutes(writers.nowMillis());
-        Bytes cell = ((CounterCells) store.cellsOf(slot.key()))
+        Bytes cell = cellsOf(slot)
                 .absorb(
                         writers.next(writers.executor()),
                         mostAbsorbed,
