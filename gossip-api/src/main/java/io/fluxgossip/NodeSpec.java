@@ -1,6 +1,7 @@
 package io.fluxgossip;
 
 import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
@@ -11,6 +12,7 @@ import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.storage.Storage;
 import io.fluxgossip.time.SteppedTime;
 import io.fluxgossip.transport.Transport;
@@ -19,6 +21,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +37,12 @@ public final class NodeSpec {
 
     private static final AtomicLong LAST_GENERATION = new AtomicLong();
 
+    /** Heap that the default budget leaves to connections, waiting calls and the application, at least. */
+    private static final long MIN_FREE_BYTES = 36 << 20;
+
+    private static final HeapBudget PROCESS_BUDGET =
+            defaultBudget(Runtime.getRuntime().maxMemory());
+
     private final Settings settings;
 
     /** Not changed any more when a spec has it. */
@@ -46,6 +55,8 @@ public final class NodeSpec {
         private Scheduler timers = Schedulers.parallel();
         private @Nullable Scheduler delivery;
         private @Nullable Long randomSeed;
+        private @Nullable Long heapBudget;
+        private @Nullable Duration failAfterRefusing;
         private JoinRules joining = JoinRules.DEFAULT;
         private @Nullable Storage storage;
 
@@ -62,6 +73,8 @@ public final class NodeSpec {
             copy.timers = timers;
             copy.delivery = delivery;
             copy.randomSeed = randomSeed;
+            copy.heapBudget = heapBudget;
+            copy.failAfterRefusing = failAfterRefusing;
             copy.joining = joining;
             copy.storage = storage;
             return copy;
@@ -154,6 +167,18 @@ public final class NodeSpec {
     }
 
     /**
+     * Sets how long the address of a member must refuse connections, while no other member reaches it, before the
+     * member has failed. The default is nine timeouts of the {@link #detection}, so 4.5 s, which a restarting proxy
+     * survives. Without proxies, 1 s finds a killed process within 2 s. At least two timeouts are used.
+     */
+    public NodeSpec failAfterRefusing(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("failAfterRefusing must be 0 or more, was " + time);
+        }
+        return with(next -> next.failAfterRefusing = Durations.bounded(time));
+    }
+
+    /**
      * Sets the number of connections that this node opens and keeps; 16 by default. It opens up to as many again for a
      * short time.
      */
@@ -172,6 +197,20 @@ public final class NodeSpec {
     /** Sets the size of a message with entries; 64 KiB by default. A larger entry is sent alone. */
     public NodeSpec deltaBytes(int bytes) {
         return tuned(settings.config.withDeltaBytes(bytes));
+    }
+
+    /**
+     * Sets the heap that the entries of all topics of this node may take, including the objects around keys and values.
+     * Beyond it writes fail as they do at {@code maxBytes}. By default the nodes of a process share two thirds of the
+     * largest heap; set less if the application needs more than the rest.
+     *
+     * @param bytes 1 or more
+     */
+    public NodeSpec heapBudget(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException("heapBudget must be at least 1 byte, was " + bytes);
+        }
+        return with(next -> next.heapBudget = bytes);
     }
 
     /** Sets what other nodes may do with the topics of this node; everything by default. */
@@ -257,7 +296,21 @@ public final class NodeSpec {
                 subscribers,
                 random,
                 maxMessageBytes,
-                settings.joining);
+                settings.joining,
+                budget(),
+                Optional.ofNullable(settings.failAfterRefusing));
+    }
+
+    /** A simulation has no budget by default, so that it runs alike on all machines. */
+    private HeapBudget budget() {
+        if (settings.heapBudget != null) {
+            return new HeapBudget(settings.heapBudget);
+        }
+        return settings.timers instanceof SteppedTime ? HeapBudget.unlimited() : PROCESS_BUDGET;
+    }
+
+    private static HeapBudget defaultBudget(long heapBytes) {
+        return new HeapBudget(Math.max(heapBytes / 3, heapBytes - Math.max(heapBytes / 3, MIN_FREE_BYTES)));
     }
 
     /**

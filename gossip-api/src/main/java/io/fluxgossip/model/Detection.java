@@ -39,9 +39,10 @@ public record Detection(
         Duration forgetAfter) {
 
     /**
-     * A probe every second, or every 5 to 6 s while nothing happens in the cluster. A member that does not answer is
-     * asked 8 times, each time with half a second to answer, and also through 3 other members. Then it is suspected for
-     * 3 s if 3 others confirm that, and for up to 12 s otherwise.
+     * A probe every second. A member that does not answer is asked 8 times, each time with half a second to answer, and
+     * also through 3 other members. Then it is suspected for 3 s if 3 others confirm that, and for up to 12 s
+     * otherwise. It has failed if it answers none of 16 further probes, or if its address has refused connections for
+     * 4.5 s.
      */
     public static final Detection DEFAULT =
             new Detection(Duration.ofSeconds(1), Duration.ofMillis(500), 8, 3, 3, 3, 4, 0, Duration.ofDays(1));
@@ -59,7 +60,7 @@ public record Detection(
 
     /**
      * {@link #DEFAULT}, six times as slow: a member that falls silent is suspected after 30 to 40 seconds. Use it where
-     * members pause for long. Idle traffic is about that of the default, which probes less often at rest.
+     * members pause for long, or where idle traffic matters.
      */
     public static Detection patient() {
         return DEFAULT.every(PATIENT_INTERVAL);

@@ -17,8 +17,8 @@ public final class WriteRefusedException extends GossipException {
         /** The topic has as many keys as it may have. Existing keys can still be updated and removed. */
         MAX_KEYS,
         /**
-         * The keys and values of the topic have reached their limit, or the heap is nearly full. Values that are not
-         * larger than the previous one can still be written.
+         * The keys and values of the topic have reached their limit, or the heap budget of the node is used up. Values
+         * that are not larger than the previous one can still be written.
          */
         MAX_BYTES
     }
@@ -65,11 +65,12 @@ public final class WriteRefusedException extends GossipException {
                         + " bytes, the limit (maxBytes), until they expire (keep)");
     }
 
-    /** The heap of this process is nearly full, whatever the limit of the topic is. */
+    /** The topics of the node have used up their heap budget, whatever the limit of the topic is. */
     public static WriteRefusedException outOfMemory(String topic) {
         return new WriteRefusedException(
                 Limit.MAX_BYTES,
-                "topic '" + topic + "' takes no more data, since the heap of this process is nearly full (-Xmx)");
+                "topic '" + topic + "' takes no more data, since the heap of this process is nearly full:"
+                        + " topics have used up their budget (NodeSpec.heapBudget, -Xmx)");
     }
 
     /** Returns the exception for one of several writes. Those before it were made. */

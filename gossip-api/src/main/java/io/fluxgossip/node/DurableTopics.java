@@ -2,7 +2,6 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fsync;
-import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.health.HealthMonitor;
@@ -14,7 +13,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.storage.Storage;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +40,9 @@ final class DurableTopics {
     private final @Nullable StoredTopics stored;
 
     private final Map<String, JournalWriter> writers = new ConcurrentHashMap<>();
+
+    /** The durable topics that this node has closed. */
+    private final Map<String, JournalWriter.End> ends = new LinkedHashMap<>();
 
     DurableTopics(Loop loop, GossipCore core, HealthMonitor healthMonitor, Meters meters, JournalContents contents) {
         this.loop = loop;
@@ -88,8 +90,12 @@ final class DurableTopics {
                             throw new IllegalArgumentException("topic '" + topic + "' is open on node "
                                     + loop.id().name() + "; leave() it first");
                         }
-                        JournalWriter last = writers.remove(topic);
-                        return last == null ? Mono.<Void>empty() : last.whenEnded();
+                        JournalWriter.End last = ends.get(topic);
+                        return last == null
+                                ? Mono.<Void>empty()
+                                : last.stored()
+                                        .onErrorComplete()
+                                        .doOnSuccess(ended -> loop.run(() -> ends.remove(topic, last)));
                     })
                     .flatMap(ended -> ended)
                     .then(stored.drop(topic))
@@ -113,10 +119,13 @@ final class DurableTopics {
     private Mono<Void> whenKept(String topic) {
         return Mono.<Void>create(sink -> loop.run(() -> {
                     JournalWriter writer = writers.get(topic);
-                    if (writer == null || loop.isClosed()) {
-                        sink.error(new NodeClosedException(loop.id().toString()));
-                    } else {
+                    JournalWriter.End end = ends.get(topic);
+                    if (writer != null) {
                         writer.await(sink);
+                    } else if (end != null) {
+                        end.stored().subscribe(null, sink::error, sink::success);
+                    } else {
+                        sink.success(); // stored, and dropped since
                     }
                 }))
                 .publishOn(loop.delivery());
@@ -139,7 +148,7 @@ final class DurableTopics {
         Fsync fsync = config.fsync();
         if (fsync != null && stored != null) {
             stored.opened(config.name());
-            JournalWriter before = writers.get(config.name());
+            JournalWriter.End before = ends.remove(config.name());
             JournalWriter writer = new JournalWriter(
                     loop, core, Objects.requireNonNull(journal), config.name(), fsync, healthMonitor::keeps);
             if (before != null) {
@@ -158,10 +167,12 @@ final class DurableTopics {
      * @param last the history that this node wrote to
      */
     void closed(String topic, NodeId last) {
-        JournalWriter writer = writers.get(topic);
+        JournalWriter writer = writers.remove(topic);
         if (writer != null && stored != null) {
             stored.closed(topic, last, writer.cursor());
-            writer.finish().subscribe(null, failure -> healthMonitor.keeps(false));
+            JournalWriter.End end = writer.finish();
+            ends.put(topic, end);
+            end.stored().subscribe(null, failure -> loop.submit(() -> healthMonitor.keeps(false)));
         }
     }
 
@@ -187,9 +198,17 @@ final class DurableTopics {
         if (journal == null) {
             return Mono.empty();
         }
-        Mono<List<JournalWriter>> all =
-                Mono.create(sink -> loop.run(() -> sink.success(new ArrayList<>(writers.values()))));
-        Flux<Void> written = all.flatMapMany(Flux::fromIterable).concatMapDelayError(JournalWriter::finish);
+        Mono<List<JournalWriter.End>> all = Mono.create(sink -> loop.run(() -> sink.success(finishAll())));
+        Flux<Void> written = all.flatMapMany(Flux::fromIterable).concatMapDelayError(JournalWriter.End::stored);
         return Flux.concatDelayError(written, journal.close()).then();
+    }
+
+    private List<JournalWriter.End> finishAll() {
+        writers.forEach((topic, writer) -> ends.put(topic, writer.finish()));
+        writers.clear();
+        if (stored != null) {
+            stored.releaseAll();
+        }
+        return List.copyOf(ends.values());
     }
 }

@@ -67,11 +67,13 @@ public final class Engine {
         RandomGenerator random = settings.random();
         Random pauses = new Random(random.nextLong());
         this.core = new GossipCore(settings.config(), random);
+        settings.failAfterRefusing().ifPresent(core.lifecycle()::failAfterRefusing);
         this.members = new Members(core.self(), settings.timers(), settings.delivery());
-        this.loop = new Loop(core.self(), settings.timers(), settings.delivery(), this::judge);
+        this.loop = new Loop(core.self(), settings.timers(), settings.delivery(), this::noteClockStep, this::judge);
         this.search = new SeedSearch(loop, members, pauses);
         this.joining = new Joining(loop, core, members, search, settings);
-        this.healthMonitor = new HealthMonitor(members, joining, settings.timers(), settings.delivery());
+        this.healthMonitor =
+                new HealthMonitor(members, joining, settings.memory(), settings.timers(), settings.delivery());
         this.clock = new ClockWatch(loop, core, settings.config().maxClockAhead());
         this.meters = new Meters(settings.telemetry().meters(), core.self(), loop::now, core.counters());
         this.meters.watch(members);
@@ -112,7 +114,11 @@ public final class Engine {
         loop.carryOutBy(new EffectRunner(loop, core, connections, topics, durable, members, meters));
     }
 
-    /** At the end of an input. */
+    private void noteClockStep() {
+        clock.noteStep();
+    }
+
+    /** After each turn of inputs. */
     private void judge() {
         connections.moved().ifPresent(own -> loop.input(now -> core.lifecycle().moved(now, textOf(own))));
         joining.review(loop.now());
@@ -257,8 +263,8 @@ public final class Engine {
             topics.close();
             handover.close();
             joining.end();
+            completeStreams();
         });
-        completeStreams();
         meters.close();
         LOG.debug("node {} is closed", id());
     }

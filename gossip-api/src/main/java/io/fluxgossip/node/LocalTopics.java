@@ -96,6 +96,7 @@ public final class LocalTopics {
         begin(topic);
         awaitContent(topic);
         if (loop.isClosed()) {
+            topic.gate().close(new NodeClosedException(loop.id().toString()));
             topic.end();
         }
         return (LocalTopic<K, V>) topic;
@@ -138,6 +139,8 @@ public final class LocalTopics {
     private void beginNow(LocalTopic<?, ?> topic) {
         if (!core.isOpen(topic.name()) && topics.get(topic.name()) == topic) {
             durable.open(topic.spec().config(), topic.content());
+            boolean holdsCells = Access.parts(topic.spec(), SpecParts.class).merging() != null;
+            topic.replica().chargeTo(settings.memory(), holdsCells);
             loop.carryOut(core.open(loop.now(), topic.spec().config(), topic.replica()));
             durable.opened(topic.spec().config(), topic.content());
             if (topic.replica().holdsEvents()) {
@@ -179,6 +182,7 @@ public final class LocalTopics {
             loop.carryOut(core.close(loop.now(), name));
             durable.closed(name, topic.replica().writer());
             readiness.closed(name);
+            topic.replica().releaseBudget();
             meters.forget(topic);
             topics.remove(name);
             topic.close();
@@ -210,6 +214,7 @@ public final class LocalTopics {
 
     /** The node is closed: callers that wait for a topic to be ready get an error. */
     void close() {
+        topics.values().forEach(topic -> topic.replica().releaseBudget());
         topics.values()
                 .forEach(topic -> topic.abort(new NodeClosedException(loop.id().toString())));
     }

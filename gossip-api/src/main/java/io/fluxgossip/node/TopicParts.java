@@ -7,7 +7,6 @@ import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
-import io.fluxgossip.node.loop.HeapRoom;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
@@ -67,7 +66,7 @@ record TopicParts(
             Mono<Void> leave) {
         long sinceMillis = loop.now();
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
-        replica.limit(HeapRoom.during(loop.timers()));
+
         Telemetry telemetry = settings.telemetry();
         TopicCalls calls = new TopicCalls(loop, core, telemetry, spec.name(), kept);
         Quorums quorums = new Quorums(loop, inquiries, members, joining, spec.name());

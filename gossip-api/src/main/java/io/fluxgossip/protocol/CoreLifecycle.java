@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -88,5 +89,10 @@ public final class CoreLifecycle {
     public Message.Exchange memberExchange(long now, NodeId peer) {
         parts.context().begin(now);
         return parts.exchanges().apart(peer, List.of());
+    }
+
+    /** Sets how long the address of a member must refuse connections before the member has failed. */
+    public void failAfterRefusing(Duration time) {
+        parts.membership().failAfterRefusing(time);
     }
 }

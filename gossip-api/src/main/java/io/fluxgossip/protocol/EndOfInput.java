@@ -91,7 +91,11 @@ final class EndOfInput {
     }
 
     private void reviewClock() {
-        if (context.physicalClock().takeSlept()) {
+        long sleptMillis = context.physicalClock().takeSlept();
+        if (!context.physicalClock().isStepUndecided()) {
+            topics.all().forEach(topic -> topic.stepDecided(sleptMillis));
+        }
+        if (sleptMillis > 0) {
             timers.expireAll();
         }
         histories.review();

@@ -161,15 +161,26 @@ class DetectionTest {
     }
 
     @Test
-    void aKilledProcessHasFailedAfterTwoSeconds() {
+    void aKilledProcessHasFailedAfterSevenSeconds() {
         assertThat(untilFailedEverywhere(simulation -> simulation.crash("n00001")))
+                .allMatch(time -> time.toMillis() < 7_000);
+    }
+
+    @Test
+    void withTheSettingAKilledProcessHasFailedAfterTwoSeconds() {
+        assertThat(untilFailedEverywhere(simulation -> {
+                    simulation
+                            .living()
+                            .forEach(node -> node.core().lifecycle().failAfterRefusing(Duration.ofSeconds(1)));
+                    simulation.crash("n00001");
+                }))
                 .allMatch(time -> time.toMillis() < 2_100);
     }
 
     @Test
-    void aHostThatFallsSilentHasFailedAfterTwentySeconds() {
+    void aHostThatFallsSilentHasFailedAfterAboutTwentySeconds() {
         assertThat(untilFailedEverywhere(simulation -> simulation.fail("n00001")))
-                .allMatch(time -> time.toMillis() < 20_000);
+                .allMatch(time -> time.toMillis() > 17_000 && time.toMillis() < 24_000);
     }
 
     /** Many answers are missing then, but no node concludes that it is slow itself, since others miss the same ones. */
@@ -193,7 +204,7 @@ class DetectionTest {
     }
 
     @Test
-    void nodesAtRestAskEachOtherEveryFiveSeconds() {
+    void nodesAtRestAskEachOtherEverySecond() {
         AtomicInteger messages = new AtomicInteger();
         Simulation simulation = new Simulation(1).membership(Detection.DEFAULT);
         simulation.observe(new Observer() {
@@ -206,9 +217,7 @@ class DetectionTest {
         simulation.advance(Duration.ofMinutes(1));
         messages.set(0);
         simulation.advance(Duration.ofMinutes(10));
-        assertThat(messages.get() / 2 / 5)
-                .as("exchanges of a node: with the next member by name, and with a holder of the topic")
-                .isBetween(2 * 90, 2 * 120);
+        assertThat(messages.get() / 2 / 5).as("exchanges of a node").isBetween(580, 640);
         simulation.node("n00003").put("t", "k", "v");
         messages.set(0);
         simulation.advance(Duration.ofSeconds(5));

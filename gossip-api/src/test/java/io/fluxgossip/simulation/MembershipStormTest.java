@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Joins, leaves, kills, restarts, pauses and partitions at random; then quiet, in which those who are up come to know
- * exactly each other. Of each member a node sees a legal sequence of changes, and lives never go back.
+ * Joins, leaves, kills, restarts, pauses, partitions, and refused, reset or vanishing connections at random; then
+ * quiet, in which those who are up come to know exactly each other. Of each member a node sees a legal sequence of
+ * changes, and lives never go back.
  */
 @Tag("storm")
 class MembershipStormTest {
@@ -57,6 +58,7 @@ class MembershipStormTest {
             simulation.tune(config -> config.withMaxLinks(maxLinks));
             simulation.network().latency(Duration.ofMillis(1), Duration.ofMillis(random.nextInt(1, 80)));
             simulation.network().loss(random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0);
+            simulation.forgetIdleConnections(Duration.ofSeconds(seed % 5 == 0 ? 8 : 0));
         }
 
         void run() {
@@ -66,7 +68,7 @@ class MembershipStormTest {
             }
             for (int i = random.nextInt(5, 25); i > 0; i--) {
                 advance(Duration.ofMillis(random.nextInt(4) * 700L));
-                act(random.nextInt(100));
+                act(random.nextInt(110));
             }
             simulation.network().loss(0);
             simulation.heal();
@@ -115,8 +117,11 @@ class MembershipStormTest {
                 simulation.partition(List.of(simulation.names().stream()
                         .filter(name -> random.nextBoolean())
                         .toList()));
-            } else {
+            } else if (dice < 100) {
                 simulation.heal();
+            } else {
+                simulation.blockInbound(
+                        one.id().name(), Duration.ofMillis(random.nextInt(20_000)), random.nextBoolean());
             }
         }
 

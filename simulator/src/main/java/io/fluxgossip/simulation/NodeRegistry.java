@@ -21,6 +21,12 @@ final class NodeRegistry implements SimulatedNode.Others {
 
     private long connections;
 
+    /** Until when dials to a node fail, by its name. */
+    private final Map<String, Outage> outages = new HashMap<>();
+
+    /** @param isRefused whether dials are refused; otherwise they are accepted and reset */
+    record Outage(long untilMicros, boolean isRefused) {}
+
     NodeRegistry(VirtualWorld world) {
         this.world = world;
     }
@@ -94,6 +100,11 @@ final class NodeRegistry implements SimulatedNode.Others {
                 from.unreachable(to, !isCut);
                 return;
             }
+            Outage outage = outages.get(to.name());
+            if (outage != null && world.micros() < outage.untilMicros) {
+                from.unreachable(to, outage.isRefused);
+                return;
+            }
             long connection = ++connections;
             if (!peer.hasFailed()) {
                 peer.linkDown(from.id());
@@ -101,5 +112,9 @@ final class NodeRegistry implements SimulatedNode.Others {
             }
             from.linkUp(peer, connection, true);
         });
+    }
+
+    void block(String name, Outage outage) {
+        outages.put(name, outage);
     }
 }

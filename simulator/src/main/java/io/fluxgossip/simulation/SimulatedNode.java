@@ -69,6 +69,9 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
     /** The number of the connection to each linked peer; a message of an older connection is too late. */
     private final Map<NodeId, Long> connections = new HashMap<>();
 
+    /** When each connection last carried something, if idle connections vanish. */
+    private final Map<NodeId, Long> usedMicros = new HashMap<>();
+
     private final Exchanges exchanges;
 
     private boolean alive = true;
@@ -197,6 +200,9 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
 
     void linkUp(SimulatedNode peer, long connection, boolean byUs) {
         connections.put(peer.id, connection);
+        if (world.idleMicros() > 0) {
+            usedMicros.put(peer.id, world.micros());
+        }
         MemberState hello = peer.core.memberState();
         carryOut("up", peer.id, hello == null ? core.linkUp(now(), peer.id, byUs) : core.linkUp(now(), hello, byUs));
     }
@@ -272,7 +278,7 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
     boolean transmit(NodeId peer, boolean isSafe, Consumer<SimulatedNode> action) {
         SimulatedNode to = others.life(peer);
         Network network = world.network();
-        boolean lost = !network.reaches(id.name(), peer.name()) || (!isSafe && network.drawLoss());
+        boolean lost = hasVanished(peer) || !network.reaches(id.name(), peer.name()) || (!isSafe && network.drawLoss());
         if (to == null || to.failed || lost) {
             return false;
         }
@@ -400,5 +406,31 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
     @Override
     public String toString() {
         return id + (alive ? "" : " (crashed)");
+    }
+
+    /**
+     * Notes traffic on a connection, and returns whether it was idle for too long. It then loses all until it times
+     * out.
+     */
+    private boolean hasVanished(NodeId peer) {
+        if (world.idleMicros() == 0 || !isLinkedTo(peer)) {
+            return false;
+        }
+        long now = world.micros();
+        if (now - usedMicros.getOrDefault(peer, now) > world.idleMicros()) {
+            long connection = connectionTo(peer);
+            at(now + VirtualWorld.KEEP_ALIVE_MICROS, () -> {
+                if (isCurrent(peer, connection)) {
+                    linkDown(peer);
+                }
+            });
+            return true;
+        }
+        usedMicros.put(peer, now);
+        SimulatedNode other = others.life(peer);
+        if (other != null) {
+            other.usedMicros.put(id, now);
+        }
+        return false;
     }
 }

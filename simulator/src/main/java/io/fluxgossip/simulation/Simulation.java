@@ -346,4 +346,20 @@ public final class Simulation {
     public List<String> names() {
         return nodes.names();
     }
+
+    /**
+     * Closes the connections of a node, and lets dials to it fail for a while. The node itself can dial out.
+     *
+     * @param isRefused whether dials are refused; otherwise they are accepted and reset
+     */
+    public void blockInbound(String name, Duration duration, boolean isRefused) {
+        nodes.block(name, new NodeRegistry.Outage(world.micros() + micros(duration), isRefused));
+        living().forEach(peer -> disconnect(name, peer.id().name()));
+    }
+
+    /** Lets connections vanish without notice after this time without traffic, as behind a NAT; zero for never. */
+    public Simulation forgetIdleConnections(Duration after) {
+        world.forgetIdleConnections(micros(after));
+        return this;
+    }
 }

@@ -27,6 +27,9 @@ final class VirtualWorld {
     /** How long it takes until the end of a broken connection notices. */
     static final long DETECTION_MICROS = 1_000_000;
 
+    /** Time after which a connection that carries nothing is closed. */
+    static final long KEEP_ALIVE_MICROS = 30_000_000;
+
     private final Network network;
     private final EventQueue events = new EventQueue();
 
@@ -36,6 +39,10 @@ final class VirtualWorld {
     private @Nullable RandomGenerator failures;
     private @Nullable Consumer<String> tracer;
     private long micros;
+
+    /** Time without traffic after which a connection vanishes; 0 for never. */
+    private long idleMicros;
+
     private long pushTakesMicros;
     private long connectingTakesMicros;
     private long traceHash;
@@ -160,5 +167,13 @@ final class VirtualWorld {
     /** When the link to this peer takes the next push, if one is sent now. */
     long whenTaken(NodeId peer) {
         return Math.max(micros + pushTakesMicros, stalledUntilMicros.getOrDefault(peer, 0L));
+    }
+
+    long idleMicros() {
+        return idleMicros;
+    }
+
+    void forgetIdleConnections(long afterMicros) {
+        idleMicros = afterMicros;
     }
 }

@@ -7,7 +7,6 @@ import io.fluxgossip.protocol.Answered;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Timer;
-import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.message.AgreementView;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
@@ -54,9 +53,9 @@ final class IdlePair {
         }
     }
 
-    /** A round of one of them, from the timer to the answer. While nothing happens, not every round asks. */
+    /** A round of one of them, from the timer to the answer.  */
     Message.Answer exchange() {
-        now += PeerSelection.REST_MILLIS;
+        now += Mode.DEFAULT_INTERVAL.toMillis();
         Message.Exchange question =
                 Cores.only(here.fired(now, ROUND), Effect.Ask.class).message();
         Message.Answer answer = there.answer(now, Cores.HERE, question).answer();

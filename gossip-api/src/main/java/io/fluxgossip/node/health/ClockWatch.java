@@ -39,14 +39,25 @@ public final class ClockWatch {
     }
 
     private void look() {
-        long clockMillis = loop.clockMillis();
-        long ahead = clockMillis - loop.now();
-        if (Math.abs(ahead - toldMillis) >= STEP_MILLIS) {
-            toldMillis = ahead;
-            loop.carryOut(core.clockSet(loop.now(), clockMillis));
-        }
         report(core.clockAheadMillis());
         begin();
+    }
+
+    /** Called before each input, so that the core knows of a step before it counts a lifetime that begins after it. */
+    public void noteStep() {
+        // The clocks are read twice, since a pause of the thread between two readings looks like a step.
+        if (hasStepped(loop.clockMillis(), loop.now())) {
+            long clockMillis = loop.clockMillis();
+            long now = loop.now();
+            if (hasStepped(clockMillis, now)) {
+                toldMillis = clockMillis - now;
+                loop.carryOut(core.clockSet(now, clockMillis));
+            }
+        }
+    }
+
+    private boolean hasStepped(long clockMillis, long now) {
+        return Math.abs(clockMillis - now - toldMillis) >= STEP_MILLIS;
     }
 
     private void report(long ahead) {

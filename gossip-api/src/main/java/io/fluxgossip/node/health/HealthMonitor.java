@@ -3,11 +3,11 @@ package io.fluxgossip.node.health;
 import io.fluxgossip.Health;
 import io.fluxgossip.Health.State;
 import io.fluxgossip.node.join.Joining;
-import io.fluxgossip.node.loop.HeapRoom;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.stream.Latest;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.protocol.store.HeapBudget;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,14 +26,14 @@ public final class HealthMonitor {
     private static final List<String> ABANDONED = List.of("all other members have failed, as it seems from here");
     private static final String KEEPS_NOTHING = "the storage fails; durable topics are kept in memory only";
     private static final String OUT_OF_MEMORY =
-            "the heap of this process is nearly full (-Xmx), so that its topics take no more data";
+            "the heap of this process is nearly full: topics take 7/8 of their budget (NodeSpec.heapBudget, -Xmx)";
     private static final List<String> LEAVES = List.of("the node is leaving the cluster");
 
     private final Members members;
     private final Joining joining;
     private final Subscribers subscribers;
 
-    private final boolean measuresHeap;
+    private final HeapBudget memory;
 
     private volatile Health health;
 
@@ -46,10 +46,10 @@ public final class HealthMonitor {
     private boolean renews = true;
     private boolean keeps = true;
 
-    public HealthMonitor(Members members, Joining joining, Scheduler timers, Scheduler delivery) {
+    public HealthMonitor(Members members, Joining joining, HeapBudget memory, Scheduler timers, Scheduler delivery) {
         this.members = members;
         this.joining = joining;
-        this.measuresHeap = HeapRoom.isMeasured(timers);
+        this.memory = memory;
         this.subscribers = new Subscribers(timers, delivery);
         Instant now = Instant.ofEpochMilli(timers.now(TimeUnit.MILLISECONDS));
         this.health =
@@ -86,7 +86,7 @@ public final class HealthMonitor {
      * @param namesake another node that is up with this node's name; null if there is none
      */
     public void judge(long nowMillis, int localHealth, boolean clockIsWrong, @Nullable MemberState namesake) {
-        boolean isOutOfMemory = measuresHeap && HeapRoom.measure(nowMillis);
+        boolean isOutOfMemory = memory.isNearlyFull();
         Members.Census census = members.census();
         met |= census.present() > 0;
         abandoned = census.present() == 0 && (abandoned || (met && census.failed() > 0));

@@ -237,7 +237,7 @@ public final class Handover {
                 send();
             }
             if (members.census().joined() == 0) {
-                return members.census().failed() == 0;
+                return !members.isAbandoned();
             }
             List<Session> required = connections.joined().stream()
                     .filter(session -> isRequired(session.peer()))

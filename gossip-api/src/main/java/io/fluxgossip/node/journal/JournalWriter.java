@@ -3,7 +3,6 @@ package io.fluxgossip.node.journal;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
-import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Sinks;
-import reactor.core.publisher.Sinks.EmitResult;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -89,10 +87,13 @@ public final class JournalWriter {
     /** Whether the topic is closed, or the node. */
     private boolean ended;
 
-    private final Sinks.Empty<Void> end = Sinks.empty();
+    /** The last append, which may still be under way. */
+    private Mono<?> appending = Mono.empty();
 
-    /** The writer of the same topic before it was closed and opened again; null if it has ended, or there was none. */
-    private @Nullable JournalWriter predecessor;
+    /** Completes when the writer of an earlier opening of the topic has ended: records of two must not mix. */
+    private Mono<Void> turn = Mono.empty();
+
+    private boolean hasTurn = true;
 
     private long notBeforeMillis;
 
@@ -142,10 +143,12 @@ public final class JournalWriter {
     }
 
     /** The topic was open before, in this life: what the journal holds of it is replaced when it has taken the rest. */
-    public void beginAfter(JournalWriter before) {
-        predecessor = before;
+    public void beginAfter(End before) {
         generation = before.generation + 1;
-        olderBytes = before.olderBytes + before.bytes;
+        olderBytes = before.bytes;
+        hasTurn = false;
+        turn = before.stored.onErrorComplete();
+        turn.subscribe(null, null, () -> loop.run(() -> hasTurn = true));
     }
 
     public void changed(List<Update> updates) {
@@ -166,7 +169,7 @@ public final class JournalWriter {
     public void review() {
         allBytes = olderBytes + bytes;
         gate.shut(isOverrun());
-        if (busy || armed || ended || !hasTurn() || !lacksSomething()) {
+        if (busy || armed || ended || !hasTurn || !lacksSomething()) {
             return;
         }
         long now = loop.now();
@@ -184,22 +187,9 @@ public final class JournalWriter {
         }
     }
 
-    /** Records of two writers must not mix. */
-    private boolean hasTurn() {
-        if (predecessor != null && predecessor.ended) {
-            predecessor = null;
-        }
-        return predecessor == null;
-    }
-
     /** A cursor of the same replica at its beginning. */
     public JournalCursor cursor() {
         return changes.anew();
-    }
-
-    /** Completes when nothing is written any more. */
-    public Mono<Void> whenEnded() {
-        return end.asMono();
     }
 
     /** Returns whether writes arrive faster than the journal stores them, so that it would never be complete. */
@@ -254,12 +244,17 @@ public final class JournalWriter {
     private void append(State piece, Consumer<Integer> next) {
         busy = true;
         long begun = System.nanoTime();
-        journal.append(recordOf(piece), fsync.isEachWrite() || (fsync.forced() && piece.last()))
-                .doOnNext(size -> measure(System.nanoTime() - begun))
+        Mono<Integer> stored = journal.append(recordOf(piece), fsync.isEachWrite() || (fsync.forced() && piece.last()))
+                .cache();
+        appending = stored;
+        stored.doOnNext(size -> measure(System.nanoTime() - begun))
                 .subscribe(
                         size -> loop.submit(() -> {
                             busy = false;
-                            next.accept(size);
+                            if (!ended) {
+                                appending = Mono.empty();
+                                next.accept(size);
+                            }
                         }),
                         refused -> loop.submit(() -> failed(refused)));
     }
@@ -338,6 +333,7 @@ public final class JournalWriter {
             return;
         }
         busy = false;
+        appending = Mono.empty();
         works.accept(false);
         LOG.warn(
                 "{}: topic '{}' cannot be stored and is kept in memory only; retrying in {} ms: {}",
@@ -348,16 +344,20 @@ public final class JournalWriter {
         beginGeneration();
         whole = null;
         told = null;
-        changes = core.isOpen(topic) ? core.keep(topic) : changes.anew();
+        changes = core.keep(topic);
         notBeforeMillis = loop.now() + RETRY_MILLIS;
-        StorageException refused = new StorageException(
+        StorageException refused = notStored(cause);
+        failure = refused;
+        takeWaiting().forEach(sink -> sink.error(refused));
+        review();
+    }
+
+    private StorageException notStored(Throwable cause) {
+        return new StorageException(
                 "the write to topic '" + topic
                         + "' was applied and is sent to other nodes, but could not be stored on this node: "
                         + StorageException.reasonOf(cause),
                 cause);
-        failure = refused;
-        failAll(refused);
-        review();
     }
 
     /** From any thread: how long the journal has lacked something that is held here. */
@@ -371,30 +371,52 @@ public final class JournalWriter {
         return allBytes;
     }
 
-    /** Tells what is left, when nothing comes any more. */
-    public Mono<Void> finish() {
-        return Mono.<State>create(sink -> loop.run(() -> sink.success(changes.next(loop.now()))))
-                .flatMap(piece -> isNothing(piece)
-                        ? Mono.just(false)
-                        : journal.append(recordOf(piece), true).thenReturn(!piece.last()))
-                .repeat()
-                .takeWhile(more -> more)
-                .then()
-                .doFinally(end -> loop.run(this::end));
-    }
+    /**
+     * What remains of a writer whose topic is closed. It does not refer to the content of the topic.
+     *
+     * @param stored completes when all is stored, and fails if it cannot be
+     */
+    public record End(long generation, long bytes, Mono<Void> stored) {}
 
-    private void end() {
+    /** The topic takes no more writes: stores the rest, and then answers the callers that wait for it. */
+    public End finish() {
         ended = true;
-        EmitResult unused = end.tryEmitEmpty();
         gate.shut(false);
-        failAll(new NodeClosedException(loop.id().toString()));
+        List<MonoSink<Void>> callers = takeWaiting();
+        Sinks.Empty<Void> stored = Sinks.empty();
+        turn.then(appending)
+                .thenMany(appendRest().repeat().takeWhile(more -> more))
+                .onErrorMap(this::notStored)
+                .subscribe(
+                        null,
+                        refused -> {
+                            callers.forEach(sink -> sink.error(refused));
+                            stored.tryEmitError(refused).orThrow();
+                        },
+                        () -> {
+                            callers.forEach(MonoSink::success);
+                            stored.tryEmitEmpty().orThrow();
+                        });
+        return new End(generation, olderBytes + bytes, stored.asMono());
     }
 
-    private void failAll(Throwable cause) {
-        List<MonoSink<Void>> left = new ArrayList<>(served);
-        left.addAll(waiting);
+    /** Appends one piece, and emits whether there are more. */
+    private Mono<Boolean> appendRest() {
+        return Mono.<State>create(sink -> loop.run(() -> sink.success(changes.next(loop.now()))))
+                .flatMap(piece -> {
+                    boolean isNothing = isNothing(piece);
+                    batchEnded = piece.last();
+                    return isNothing
+                            ? Mono.just(false)
+                            : journal.append(recordOf(piece), true).thenReturn(!piece.last());
+                });
+    }
+
+    private List<MonoSink<Void>> takeWaiting() {
+        List<MonoSink<Void>> all = new ArrayList<>(served);
+        all.addAll(waiting);
         served = List.of();
         waiting = new ArrayList<>();
-        left.forEach(sink -> sink.error(cause));
+        return all;
     }
 }

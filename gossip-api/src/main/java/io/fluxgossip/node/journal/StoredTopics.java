@@ -42,12 +42,13 @@ public final class StoredTopics {
     private record Stored(
             long sinceMillis, NodeId writer, @Nullable Supplier<JournalContent> content) {}
 
-    /** @param read what was read when the node started */
+    /** @param read what was read when the node started; it is emptied, so that nothing else refers to the content */
     public StoredTopics(Loop loop, Storage.Journal journal, Map<String, JournalContent> read) {
         this.loop = loop;
         this.journal = journal;
         long now = loop.now();
         read.forEach((topic, content) -> topics.put(topic, new Stored(now, loop.id(), () -> content)));
+        read.clear();
     }
 
     public void begin() {
@@ -120,6 +121,11 @@ public final class StoredTopics {
                     KEPT_MILLIS / 60_000,
                     released);
         }
+    }
+
+    /** The node is closed: only the names stay in memory. */
+    public void releaseAll() {
+        topics.replaceAll((topic, stored) -> new Stored(stored.sinceMillis, stored.writer, null));
     }
 
     public Set<String> names() {

@@ -3,7 +3,6 @@ package io.fluxgossip.node.loop;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.time.SteppedTime;
 import java.util.List;
@@ -36,6 +35,7 @@ public final class Loop {
     private final Scheduler answers;
 
     private final SerialLoop loop;
+    private final Runnable before;
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
     /** Gone with the node, and with it whatever it was to do later. */
@@ -51,8 +51,9 @@ public final class Loop {
     /** Whether users may write. */
     private volatile boolean writable = true;
 
-    /** Runs {@code afterwards} each time when no input is left. */
-    public Loop(NodeId id, Scheduler timers, Scheduler delivery, Runnable afterwards) {
+    /** Runs {@code before} ahead of each input and call, and {@code afterwards} after each turn of them. */
+    public Loop(NodeId id, Scheduler timers, Scheduler delivery, Runnable before, Runnable afterwards) {
+        this.before = before;
         this.id = id;
         this.timers = timers;
         this.delivery = delivery;
@@ -60,7 +61,7 @@ public final class Loop {
         this.timer = timers.createWorker();
         this.startMillis = timers.now(TimeUnit.MILLISECONDS);
         this.startNanos = timers.now(TimeUnit.NANOSECONDS);
-        this.loop = new SerialLoop(afterwards);
+        this.loop = new SerialLoop(afterwards, UserThreads.scheduler("gossip-" + id.name() + "-loop")::schedule);
     }
 
     /** Once, before the first input. */
@@ -114,8 +115,7 @@ public final class Loop {
      * @return false if it takes longer than that
      */
     public boolean await(Mono<Void> end, long longestMillis) {
-        boolean isStanding = timers instanceof SteppedTime time && time.isStanding();
-        if (isStanding || Schedulers.isInNonBlockingThread() || UserThreads.isCurrent()) {
+        if (!mayBlock() || UserThreads.isCurrent()) {
             return true;
         }
         CountDownLatch done = new CountDownLatch(1);
@@ -126,6 +126,11 @@ public final class Loop {
             Thread.currentThread().interrupt();
             return true;
         }
+    }
+
+    /** Whether the calling thread may wait for this node. */
+    public boolean mayBlock() {
+        return !Schedulers.isInNonBlockingThread() && !(timers instanceof SteppedTime time && time.isStanding());
     }
 
     // Inputs
@@ -139,6 +144,7 @@ public final class Loop {
     public void submit(Runnable input) {
         loop.run(() -> {
             if (!closed) {
+                before.run();
                 input.run();
             }
         });
@@ -188,37 +194,45 @@ public final class Loop {
 
     /** Asks the core on behalf of the user; see {@link Call} for the thread on which the answer is emitted. */
     public <T> Mono<T> call(Callable<T> question) {
-        return call(question, answers);
+        return call(question, 1);
     }
 
-    /** Asks the core on behalf of a subscriber, which is called on the delivery scheduler. */
-    public <T> Mono<T> callForSubscriber(Callable<T> question) {
-        return call(question, delivery);
-    }
-
-    private <T> Mono<T> call(Callable<T> question, Scheduler elsewhere) {
+    /**
+     * Asks the core with a call that takes so many places among the {@link WaitingCalls}.
+     *
+     * @param places 0 for a step of work that was accepted before, which is never refused or delayed
+     */
+    public <T> Mono<T> call(Callable<T> question, int places) {
         return Mono.create(sink -> {
-            if (!waitingCalls.enter()) {
-                sink.error(new OverloadedException("node " + id + " is overloaded: " + WaitingCalls.MAX_WAITING_CALLS
-                        + " calls are waiting, and this thread must not block. The call had no effect. Use putAll, which"
-                        + " writes as fast as the node can, or call from a thread that may block"));
+            if (!waitingCalls.enter(places, mayBlock())) {
+                sink.error(WaitingCalls.refusal("node " + id));
                 return;
             }
-            Call<T> call = new Call<>(() -> dequeued(question), sink, elsewhere);
-            loop.run(call);
-            call.leave();
+            ask(new Call<>(
+                    () -> {
+                        waitingCalls.leave(places);
+                        return answer(question);
+                    },
+                    sink,
+                    answers));
         });
     }
 
-    private <T> T dequeued(Callable<T> question) throws Exception {
-        waitingCalls.leave();
-        return answer(question);
+    /** Asks the core on behalf of a subscriber, which is called on the delivery scheduler. It is never refused. */
+    public <T> Mono<T> callForSubscriber(Callable<T> question) {
+        return Mono.create(sink -> ask(new Call<>(() -> answer(question), sink, delivery)));
+    }
+
+    private void ask(Call<?> call) {
+        loop.run(call);
+        call.leave();
     }
 
     private <T> T answer(Callable<T> question) throws Exception {
         if (closed) {
             throw new NodeClosedException(id.toString());
         }
+        before.run();
         return question.call();
     }
 

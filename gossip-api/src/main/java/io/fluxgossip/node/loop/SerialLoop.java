@@ -1,48 +1,101 @@
 package io.fluxgossip.node.loop;
 
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
-import reactor.util.concurrent.Queues;
 
 /**
  * Runs tasks one after the other without a thread of its own: the thread that submits a task while none is running runs
- * it, and all that other threads submit meanwhile. No thread waits.
+ * it, and what other threads submit meanwhile. No thread waits.
+ *
+ * <p>Tasks run in turns of bounded length, each followed by the follow-up work. If other threads keep the queue filled,
+ * the thread of a caller passes the loop to a thread of the node after one turn.
  */
 final class SerialLoop {
 
     private static final Logger LOG = Loggers.getLogger(SerialLoop.class);
 
-    private final Queue<Runnable> queue =
-            Queues.<Runnable>unboundedMultiproducer().get();
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final Runnable afterwards;
+    /** Number of tasks in one turn. */
+    private static final int TURN = 64;
 
-    /** Runs {@code afterwards} each time when no work is left. */
-    SerialLoop(Runnable afterwards) {
-        this.afterwards = afterwards;
+    /** Bounded by its producers: {@link WaitingCalls}, and the backpressure of each connection. */
+    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+
+    /** Tasks that were submitted and whose turn has not ended. The thread that raises it from 0 runs the loop. */
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    private final Runnable afterwards;
+    private final Executor relief;
+    private final int turn;
+
+    /** The last thread that found the loop idle. */
+    private volatile @Nullable Thread caller;
+
+    /** Whether a thread has left a task to another one. */
+    private volatile boolean isShared;
+
+    /**
+     * Creates an idle loop.
+     *
+     * @param afterwards runs after each turn
+     * @param relief continues a loop that stays busy
+     */
+    SerialLoop(Runnable afterwards, Executor relief) {
+        this(afterwards, relief, TURN);
     }
 
-    /** Runs the task now, or leaves it to the one who is at work; in the order of the calls. */
+    SerialLoop(Runnable afterwards, Executor relief, int turn) {
+        this.afterwards = afterwards;
+        this.relief = relief;
+        this.turn = turn;
+    }
+
+    /** Runs the task now, or leaves it to the thread that runs the loop; in the order of the calls. */
     void run(Runnable task) {
         queue.offer(task);
         if (waiting.getAndIncrement() == 0) {
-            drain();
+            runAsCaller();
+        } else if (!Thread.currentThread().equals(caller)) {
+            isShared = true;
         }
     }
 
-    private void drain() {
-        int done = 1;
+    /** Tasks that follow from the caller's own stay with it, so a simulation on one thread never uses another. */
+    private void runAsCaller() {
+        caller = Thread.currentThread();
+        int done = 0;
+        int last;
         do {
-            Runnable task = queue.poll();
-            while (task != null) {
-                runSafely(task);
-                task = queue.poll();
+            if (done >= turn && isShared) {
+                isShared = false;
+                relief.execute(this::runAll);
+                return;
             }
-            runSafely(afterwards);
-            done = waiting.addAndGet(-done);
-        } while (done != 0);
+            last = runTurn();
+            done += last;
+        } while (waiting.addAndGet(-last) != 0);
+    }
+
+    private void runAll() {
+        int last;
+        do {
+            last = runTurn();
+        } while (waiting.addAndGet(-last) != 0);
+    }
+
+    /** Returns the number of tasks that were run. Each task is in the queue before it is counted. */
+    private int runTurn() {
+        int done = 0;
+        while (done < turn && done < waiting.get()) {
+            runSafely(queue.remove());
+            done++;
+        }
+        runSafely(afterwards);
+        return done;
     }
 
     private static void runSafely(Runnable task) {

@@ -1,29 +1,38 @@
 package io.fluxgossip.node.loop;
 
+import io.fluxgossip.model.OverloadedException;
 import java.util.concurrent.Semaphore;
-import reactor.core.scheduler.Schedulers;
 
 /**
- * Limits the number of calls that wait for the loop. Beyond the limit a caller waits until the loop is free, or fails
- * if its thread must not block.
+ * Limits waiting calls to 65,536, and their keys and values to a sixteenth of the heap. Beyond that a caller waits for
+ * room, or fails if its thread must not block.
  */
-final class WaitingCalls {
+public final class WaitingCalls {
 
-    /** Only reached when threads ask faster than one can answer. */
-    static final int MAX_WAITING_CALLS = 65_536;
+    private static final int PLACES = 65_536;
 
-    private final Semaphore room = new Semaphore(MAX_WAITING_CALLS);
+    /** A call takes one place, and one more for each time that it has this many bytes. */
+    private static final long BYTES_PER_PLACE = Math.max(1, Runtime.getRuntime().maxMemory() / 16 / PLACES);
 
-    /** Returns whether there is room for another call. */
-    boolean enter() {
-        return room.tryAcquire() || (!Schedulers.isInNonBlockingThread() && awaitRoom());
+    /** A blocked caller waits for this many further places, so that it is not woken for each single call. */
+    private static final int SPARE_PLACES = 256;
+
+    private final Semaphore room = new Semaphore(PLACES);
+
+    /** Returns the places that a call with so many bytes takes. The largest call still finds room. */
+    public static int placesFor(long bytes) {
+        return (int) Math.min(PLACES / 2, 1 + bytes / BYTES_PER_PLACE);
     }
 
-    /** Waits until half of them are done, not for each single one: that would be two changes of threads for a call. */
-    private boolean awaitRoom() {
+    /** Takes places; returns false if there are none and the caller cannot wait. */
+    public boolean enter(int places, boolean mayBlock) {
+        return room.tryAcquire(places) || (mayBlock && awaitRoom(places));
+    }
+
+    private boolean awaitRoom(int places) {
         try {
-            room.acquire(MAX_WAITING_CALLS / 2);
-            room.release(MAX_WAITING_CALLS / 2 - 1);
+            room.acquire(places + SPARE_PLACES);
+            room.release(SPARE_PLACES);
             return true;
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
@@ -31,7 +40,14 @@ final class WaitingCalls {
         }
     }
 
-    void leave() {
-        room.release();
+    public void leave(int places) {
+        room.release(places);
+    }
+
+    /** Returns the error for a call without room. */
+    public static OverloadedException refusal(String subject) {
+        return new OverloadedException(subject + " is overloaded: " + PLACES + " calls or "
+                + (PLACES * BYTES_PER_PLACE >> 20) + " MiB are waiting, and this call cannot wait. It had no effect."
+                + " Use putAll or publishAll, which write as fast as the node can, or wait for earlier calls");
     }
 }

@@ -40,6 +40,9 @@ public final class Members {
 
     private final Map<String, Phase> phases = new ConcurrentHashMap<>();
 
+    /** Whether the member that went last has failed, rather than left. */
+    private volatile boolean lastHasFailed;
+
     /** Whether this node belongs to a cluster: then all members that it meets do. */
     private volatile boolean belongs;
 
@@ -73,6 +76,9 @@ public final class Members {
                 new Member(memberState.member(), memberState.address(), memberState.tags(), memberState.state());
         log.changed(members.put(member.name(), member), member);
         phases.put(member.name(), memberState.phase());
+        if (!member.isPresent()) {
+            lastHasFailed = member.state() == MemberStatus.FAILED;
+        }
         census = count();
         revise();
         changes.changed(List.of(member), Member::name);
@@ -93,6 +99,11 @@ public final class Members {
             failed += member.state() == MemberStatus.FAILED ? 1 : 0;
         }
         return new Census(present, joined, staying, suspected, failed);
+    }
+
+    /** Whether failures have left this node alone. Those before the goodbye of its last peer do not count. */
+    public boolean isAbandoned() {
+        return lastHasFailed && census.joined() == 0 && census.failed() > 0;
     }
 
     public Census census() {

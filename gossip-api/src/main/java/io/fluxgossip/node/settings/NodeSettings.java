@@ -2,7 +2,10 @@ package io.fluxgossip.node.settings;
 
 import io.fluxgossip.Seeds;
 import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.protocol.store.HeapBudget;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import reactor.core.scheduler.Scheduler;
 
@@ -12,6 +15,8 @@ import reactor.core.scheduler.Scheduler;
  * @param config settings of the core, with the id of this run of the node
  * @param maxMessageBytes largest message of the transport
  * @param joining rules for beginning a new cluster
+ * @param memory the heap that the entries of all topics may take
+ * @param failAfterRefusing empty for the default of the failure detection
  */
 public record NodeSettings(
         String cluster,
@@ -23,7 +28,9 @@ public record NodeSettings(
         Scheduler delivery,
         RandomGenerator random,
         int maxMessageBytes,
-        JoinRules joining) {
+        JoinRules joining,
+        HeapBudget memory,
+        Optional<Duration> failAfterRefusing) {
 
     public NodeSettings {
         if (config.deltaBytes() > maxMessageBytes / 2) {

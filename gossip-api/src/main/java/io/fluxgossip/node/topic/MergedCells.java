@@ -78,9 +78,13 @@ public final class MergedCells<K, V> {
      * @param cell gets the key in bytes, and returns null if there is nothing to write
      */
     public Mono<Version> write(K key, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> cell) {
+        return write(key, 0, cell);
+    }
+
+    private Mono<Version> write(K key, int valueBytes, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> cell) {
         return Mono.defer(() -> {
             Bytes bytes = codec.encodeKey(key);
-            return calls.write(() -> cell.apply(topic, bytes));
+            return calls.write(() -> cell.apply(topic, bytes), bytes.size() + valueBytes);
         });
     }
 
@@ -88,7 +92,7 @@ public final class MergedCells<K, V> {
     public Mono<Version> write(K key, Supplier<Bytes> value, ValueWrite cell) {
         return Mono.defer(() -> {
             Bytes encoded = value.get();
-            return write(key, (cells, bytes) -> cell.of(cells, bytes, encoded));
+            return write(key, encoded.size(), (cells, bytes) -> cell.of(cells, bytes, encoded));
         });
     }
 
@@ -105,13 +109,15 @@ public final class MergedCells<K, V> {
             Bytes bytes = codec.encodeKey(key);
             Entry seen = store().get(bytes);
             Bytes next = change.apply(seen == null || !seen.isShown() ? null : codec.value(seen));
-            return calls.write(() -> {
-                Entry now = store().get(bytes);
-                if (!Objects.equals(now, seen)) {
-                    throw new WriteConflictException(codec.topic(), now == null ? null : now.version());
-                }
-                return next == null ? topic.remove(bytes) : topic.put(bytes, next);
-            });
+            return calls.write(
+                    () -> {
+                        Entry now = store().get(bytes);
+                        if (!Objects.equals(now, seen)) {
+                            throw new WriteConflictException(codec.topic(), now == null ? null : now.version());
+                        }
+                        return next == null ? topic.remove(bytes) : topic.put(bytes, next);
+                    },
+                    bytes.size() + (next == null ? 0 : next.size()));
         }));
     }
 

@@ -1,11 +1,13 @@
 package io.fluxgossip.node.topic;
 
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.GossipCore;
@@ -33,6 +35,7 @@ public final class TopicCalls {
     private final @Nullable Supplier<Mono<Void>> kept;
 
     private final RefusalLog refusals;
+    private final WaitingCalls unfinished = new WaitingCalls();
 
     private volatile boolean closed;
 
@@ -60,22 +63,28 @@ public final class TopicCalls {
 
     /** One write. */
     Mono<Version> write(PendingWrite pending) {
-        Mono<Version> write = call(() -> written(pending));
-        return telemetry.observe(pending.value() == null ? "gossip.remove" : "gossip.put", topic, whenKept(write));
+        Bytes value = pending.value();
+        int places = WaitingCalls.placesFor((long) pending.key().size() + (value == null ? 0 : value.size()));
+        Mono<Version> write = call(() -> written(pending), places);
+        return telemetry.observe(value == null ? "gossip.remove" : "gossip.put", topic, whenKept(write, places));
     }
 
     /**
      * One write that is made of what is held when its turn comes.
      *
      * @param pending returns null if there is nothing to write; then this completes without a version
+     * @param bytes size of the key and value that wait
      */
-    Mono<Version> write(Supplier<@Nullable PendingWrite> pending) {
-        Mono<Version> write = call(() -> {
-                    PendingWrite made = pending.get();
-                    return made == null ? Optional.<Version>empty() : Optional.of(written(made));
-                })
+    Mono<Version> write(Supplier<@Nullable PendingWrite> pending, int bytes) {
+        int places = WaitingCalls.placesFor(bytes);
+        Mono<Version> write = call(
+                        () -> {
+                            PendingWrite made = pending.get();
+                            return made == null ? Optional.<Version>empty() : Optional.of(written(made));
+                        },
+                        places)
                 .flatMap(Mono::justOrEmpty);
-        return telemetry.observe("gossip.put", topic, whenKept(write));
+        return telemetry.observe("gossip.put", topic, whenKept(write, places));
     }
 
     private Version written(PendingWrite pending) {
@@ -107,20 +116,38 @@ public final class TopicCalls {
         return written;
     }
 
-    /** Several writes in one step, up to the first that is refused. */
+    /** Writes one batch of a publisher, up to the first write that is refused. Its size bounds what waits. */
     Mono<Boolean> write(List<PendingWrite> writes) {
-        return whenKept(call(() -> {
-            AllWritten written = writeNow(writes);
-            if (written.refusal() != null) {
-                throw written.refusal().ofEntry(writes.get(written.count()).key());
-            }
-            return true;
-        }));
+        return whenKept(
+                call(
+                        () -> {
+                            AllWritten written = writeNow(writes);
+                            if (written.refusal() != null) {
+                                throw written.refusal()
+                                        .ofEntry(writes.get(written.count()).key());
+                            }
+                            return true;
+                        },
+                        0),
+                0);
     }
 
-    private <T> Mono<T> whenKept(Mono<T> write) {
+    private <T> Mono<T> whenKept(Mono<T> write, int places) {
         Supplier<Mono<Void>> disk = kept;
-        return disk == null ? write : write.delayUntil(written -> disk.get());
+        return disk == null ? write : bounded(write.delayUntil(written -> disk.get()), places);
+    }
+
+    /** Counts a call from its subscription to its end, so that a slow disk does not let calls pile up. */
+    private <T> Mono<T> bounded(Mono<T> call, int places) {
+        return Mono.using(
+                () -> {
+                    if (!unfinished.enter(places, loop.mayBlock())) {
+                        throw WaitingCalls.refusal("topic '" + topic + "'");
+                    }
+                    return places;
+                },
+                taken -> call,
+                unfinished::leave);
     }
 
     /** Emits the mode before. */
@@ -155,20 +182,27 @@ public final class TopicCalls {
 
     /** Asks the core within the loop, unless the topic is closed. */
     public <T> Mono<T> call(Callable<T> question) {
-        Mono<Void> first = opening;
-        return first == null
-                ? callNow(question)
-                : first.publishOn(loop.delivery()).then(callNow(question));
+        return call(question, 1);
     }
 
-    private <T> Mono<T> callNow(Callable<T> question) {
-        return loop.call(() -> {
-            if (closed) {
-                throw new TopicClosedException(topic);
-            }
-            loop.checkWritable();
-            return question.call();
-        });
+    /** See {@link Loop#call(Callable, int)}. */
+    <T> Mono<T> call(Callable<T> question, int places) {
+        Mono<Void> first = opening;
+        return first == null
+                ? callNow(question, places)
+                : first.publishOn(loop.delivery()).then(callNow(question, places));
+    }
+
+    private <T> Mono<T> callNow(Callable<T> question, int places) {
+        return loop.call(
+                () -> {
+                    if (closed) {
+                        throw new TopicClosedException(topic);
+                    }
+                    loop.checkWritable();
+                    return question.call();
+                },
+                places);
     }
 
     /** Calls from here on fail with a {@link TopicClosedException}, also if the topic is opened again. */

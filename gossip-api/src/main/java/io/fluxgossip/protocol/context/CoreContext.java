@@ -23,9 +23,6 @@ public final class CoreContext {
 
     private long nowMillis;
 
-    /** When something last happened. */
-    private long stirredMillis;
-
     private final Set<FollowUp> due = EnumSet.noneOf(FollowUp.class);
 
     private final SmallList<Effect> effects = new SmallList<>();
@@ -124,24 +121,9 @@ public final class CoreContext {
         counters.add(counter, amount);
     }
 
-    /** Adds an effect. All but questions to peers, and connections for them, mean that something happens. */
+    /** Adds an effect to those of this input. */
     public void add(Effect effect) {
         effects.add(effect);
-        boolean isRoutine =
-                effect instanceof Effect.Ask || effect instanceof Effect.Connect || effect instanceof Effect.Disconnect;
-        if (!isRoutine) {
-            stir();
-        }
-    }
-
-    /** Something happens in the cluster, so that this node and its peers may differ. */
-    public void stir() {
-        stirredMillis = nowMillis;
-    }
-
-    /** For how long nothing has happened. */
-    public long quietMillis() {
-        return nowMillis - stirredMillis;
     }
 
     /** A peer has done what it may not do. */

@@ -38,7 +38,8 @@ public final class PhysicalClock {
     /** A step of the own clock that may have been a sleep: the others know. */
     private long steppedMillis;
 
-    private boolean hasSlept;
+    /** The part of {@link #sleptMillis} that {@link #takeSlept} has not returned yet. */
+    private long newlySleptMillis;
 
     /** @param errorMillis the clock may be ahead by so much more, or less */
     private record Told(long aheadMillis, long errorMillis, long atMillis) {
@@ -81,16 +82,21 @@ public final class PhysicalClock {
     }
 
     private void endStep(boolean slept) {
-        hasSlept |= slept && steppedMillis > 0;
+        newlySleptMillis += slept ? steppedMillis : 0;
         sleptMillis += slept ? steppedMillis : 0;
         steppedMillis = 0;
     }
 
-    /** Whether the machine has slept since the last call. */
-    public boolean takeSlept() {
-        boolean slept = hasSlept;
-        hasSlept = false;
+    /** Returns for how long the machine is found to have slept since the last call. */
+    public long takeSlept() {
+        long slept = newlySleptMillis;
+        newlySleptMillis = 0;
         return slept;
+    }
+
+    /** Whether the clock has jumped forward, and no peer has shown yet whether that time has passed. */
+    public boolean isStepUndecided() {
+        return steppedMillis > 0;
     }
 
     /** A peer's clock shows this now, or up to {@code errorMillis} more or less. */

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.event;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -9,6 +10,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.ExpiryTimers;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.membership.Absences;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
@@ -38,8 +40,6 @@ public final class KeptEvents {
 
     /** How long the last number of a sender is remembered that has left the cluster. */
     private static final long REMEMBERED_MILLIS = 86_400_000;
-
-    private static final long REVIEW_MILLIS = 3_600_000;
 
     private final CoreContext context;
     private final TopicConfig topic;
@@ -109,7 +109,7 @@ public final class KeptEvents {
             if (senders.isWaiting(entry)) {
                 schedule(entry, context.leaseMillis() + lease.ttlMillis());
             }
-            armReview();
+            armReview(Absences.REVIEW_MILLIS);
         }
     }
 
@@ -119,10 +119,10 @@ public final class KeptEvents {
         ends.computeIfAbsent(period, unknown -> new ArrayList<>()).add(entry);
     }
 
-    private void armReview() {
+    private void armReview(long delayMillis) {
         if (!isReviewArmed) {
             isReviewArmed = true;
-            context.arm(new Timer.GarbageCollection(topic.name()), REVIEW_MILLIS);
+            context.arm(new Timer.GarbageCollection(topic.name()), delayMillis);
         }
     }
 
@@ -182,7 +182,7 @@ public final class KeptEvents {
     /**
      * Ends the oldest events if those of other nodes take more room than there is; returns what has changed.
      *
-     * @param added bytes that have arrived: no more than these are removed if it is the process that lacks memory
+     * @param added bytes that have arrived: at least these are removed if it is the heap budget that lacks room
      */
     public List<Update> makeRoom(long added) {
         if (replica.hasRoom()) {
@@ -191,7 +191,7 @@ public final class KeptEvents {
         long most = topic.limits().maxBytes();
         long wanted = replica.bytes() > most ? most - most / SHARE_FREED : replica.bytes() - added;
         List<Update> updates = new ArrayList<>();
-        while (replica.bytes() > wanted && !ends.isEmpty()) {
+        while ((replica.bytes() > wanted || !replica.hasRoom()) && !ends.isEmpty()) {
             Entry event = takeFirst();
             if (replica.holds(event)) {
                 senders.giveUpBefore(event);
@@ -202,20 +202,27 @@ public final class KeptEvents {
         return updates;
     }
 
-    /** Forgets senders that have left the cluster and have sent nothing for a day. */
+    /** Forgets senders that have been gone for a day. All nodes do that at nearly the same moment. */
     public void review() {
         isReviewArmed = false;
+        long soonest = Long.MAX_VALUE;
         for (Sender sender : senders.all()) {
             Entry last = sender.newest();
             if (last != null && last.isTombstone()) {
-                boolean isOld = context.wallMillis() - last.writtenMillis() >= REMEMBERED_MILLIS;
-                if (isOld && !peers.isPresent(sender.id().life())) {
+                NodeId life = sender.id().life();
+                long left = peers.isPresent(life)
+                        ? REMEMBERED_MILLIS
+                        : peers.absences().untilGoneFor(life, REMEMBERED_MILLIS, context.nowMillis());
+                if (left == 0) {
                     replica.forget(last);
                     senders.forget(sender);
                 } else {
-                    armReview();
+                    soonest = Math.min(soonest, left);
                 }
             }
+        }
+        if (soonest < Long.MAX_VALUE) {
+            armReview(Math.min(soonest, Absences.REVIEW_MILLIS));
         }
     }
 

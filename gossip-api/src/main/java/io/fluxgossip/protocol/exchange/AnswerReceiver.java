@@ -33,9 +33,7 @@ public record AnswerReceiver(
         membership.toldOurselves(peer);
         membership.merge(peer, answer.memberUpdates());
         membership.answered();
-        if (answer.differs() || !answer.responses().isEmpty()) {
-            context.stir();
-        }
+
         if (link == null) {
             responses.begin(peer, null, List.of(), initiallySynced);
             return responses.read(List.of(), answer.responses());

@@ -67,9 +67,7 @@ public record ExchangeAnswers(
         if (!differs && !exchange.summary().equals(Summary.NONE)) {
             addHolders(exchange.summary(), peer, responses, answered);
         }
-        if (differs || !responses.isEmpty()) {
-            context.stir();
-        }
+
         List<Long> parts = differs ? rounds.parts(exchange.summary().intervalMillis()) : List.of();
         return new Message.Answer(responses.drain(), differs, parts, membership.memberUpdates(peer), clockFor(link));
     }

@@ -37,13 +37,9 @@ public final class Rounds {
     private final UrgentPulls urgent;
     private final StateFetcher stateFetcher;
     private final PushTargets outgoing;
-    private final HolderTurns holderTurns;
 
     private final TopicsByInterval byInterval = new TopicsByInterval();
     private final Set<Long> armedIntervals = new TreeSet<>();
-
-    /** When a round at rest last asked the next member by name. */
-    private long checkedMillis;
 
     /** Kept, since every round has some: of one at a time. */
     private final Openings openings = new Openings();
@@ -65,7 +61,6 @@ public final class Rounds {
         this.urgent = urgent;
         this.stateFetcher = stateFetcher;
         this.outgoing = outgoing;
-        this.holderTurns = new HolderTurns(context, links);
     }
 
     /**
@@ -91,22 +86,7 @@ public final class Rounds {
             armedIntervals.remove(intervalMillis);
         } else {
             context.arm(new Timer.Round(intervalMillis), context.untilNextRound(intervalMillis));
-            askSomeone(intervalMillis);
-        }
-    }
-
-    /** At rest most rounds are left out: one probes the next member by name, and one goes to each set of holders. */
-    private void askSomeone(long intervalMillis) {
-        if (!selection.isQuiet() || !byInterval.of(intervalMillis).onlyRepairs()) {
             ask(selection.next(), intervalMillis);
-        } else if (context.nowMillis() - checkedMillis >= PeerSelection.REST_MILLIS) {
-            checkedMillis = context.nowMillis();
-            ask(selection.successor(), intervalMillis);
-        } else {
-            NodeId holder = holderTurns.next(byInterval.of(intervalMillis).all());
-            if (holder != null) {
-                ask(holder, intervalMillis);
-            }
         }
     }
 

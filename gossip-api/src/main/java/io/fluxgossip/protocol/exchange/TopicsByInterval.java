@@ -1,6 +1,5 @@
 package io.fluxgossip.protocol.exchange;
 
-import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.exchange.form.DigestForms;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -53,17 +52,6 @@ final class TopicsByInterval {
         /** In the order of their names. */
         Collection<OpenTopic> all() {
             return all.values();
-        }
-
-        /** Whether exchanges only repair what pushes have missed, every second as by default. */
-        boolean onlyRepairs() {
-            for (OpenTopic topic : all.values()) {
-                boolean isPushed = topic.mode().pushes() && !topic.agreement().isAskedFor();
-                if (!isPushed || !topic.mode().interval().equals(Mode.DEFAULT_INTERVAL)) {
-                    return false;
-                }
-            }
-            return true;
         }
 
         Collection<OpenTopic> apart() {

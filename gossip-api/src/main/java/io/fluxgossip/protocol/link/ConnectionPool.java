@@ -231,6 +231,14 @@ public final class ConnectionPool implements PeerSelection.Connected {
         }
     }
 
+    /** Ends the pause after a peer was not reached. */
+    void redial(NodeId peer) {
+        PeerLink link = to(peer);
+        if (link.phase() == Phase.RESTING && unreached.remove(link)) {
+            openSoon(link);
+        }
+    }
+
     private void armReconnect() {
         if (!reconnectArmed) {
             reconnectArmed = true;

@@ -55,6 +55,11 @@ public final class Outbox implements MemberMessenger {
     }
 
     @Override
+    public void redial(NodeId peer) {
+        links.redial(peer);
+    }
+
+    @Override
     public List<NodeId> connected() {
         return links.up().stream().map(PeerLink::peer).toList();
     }

@@ -5,11 +5,13 @@ import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.membership.MemberTable.Known;
 import io.fluxgossip.protocol.message.Beat;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the member states that messages to a peer carry, and merges those that the peer sends. */
@@ -36,9 +38,14 @@ final class MemberGossip {
     private final Namesake namesake = new Namesake();
 
     private final KnownNodes nodes;
+    private final Absences absences;
+
+    /** Reports that failed members are alive, which this node could not check by dialling. */
+    private final Map<NodeId, MemberState> unwitnessed = new RecentMap<>(MAX_STRANGERS);
 
     MemberGossip(
             CoreContext context,
+            Absences absences,
             LocalMember local,
             KnownNodes nodes,
             MemberUpdates updates,
@@ -49,6 +56,7 @@ final class MemberGossip {
         this.context = context;
         this.detection = context.config().detection();
         this.local = local;
+        this.absences = absences;
         this.nodes = nodes;
         this.table = nodes.table();
         this.updates = updates;
@@ -83,7 +91,8 @@ final class MemberGossip {
             updates.addSlice(told, known == null || known.isNew() ? MemberStateBatch.MAX_STATES : MemberUpdates.SLICE);
         }
         List<Beat> beats = detection.byHeartbeats() ? heartbeats.beatsToSend() : List.of();
-        return new PiggybackedUpdates(fingerprint(self), table.present() + 1, told.all(), beats);
+        return new PiggybackedUpdates(
+                fingerprint(self), table.present() + 1, told.all(), beats, absences.toSend(peer, context.nowMillis()));
     }
 
     /** An old hash says nothing: tables change. */
@@ -116,6 +125,7 @@ final class MemberGossip {
             receive(peer, said);
         }
         heartbeats.noteBeats(memberUpdates.beats());
+        absences.receive(peer, memberUpdates.absences(), context.nowMillis());
         Known known = table.get(peer);
         MemberState self = local.memberState();
         if (known != null && self != null) {
@@ -270,5 +280,26 @@ final class MemberGossip {
 
     void forgetPending(NodeId peer) {
         nodes.pending().remove(peer);
+    }
+
+    /**
+     * A node that others report as alive could not be dialled. Returns whether it was a member before: then it is one
+     * again if another member reaches it.
+     */
+    boolean awaitWitness(NodeId peer) {
+        MemberState reported = nodes.pending().remove(peer);
+        if (reported == null || table.get(peer) == null) {
+            return false;
+        }
+        unwitnessed.put(peer, reported);
+        return true;
+    }
+
+    /** Another member has just got an answer from this node. */
+    void noteWitnessed(NodeId member) {
+        MemberState reported = unwitnessed.remove(member);
+        if (reported != null) {
+            accept(reported);
+        }
     }
 }

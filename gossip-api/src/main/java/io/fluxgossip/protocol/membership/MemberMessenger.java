@@ -13,6 +13,9 @@ public interface MemberMessenger {
     /** Opens a connection, so that the peer says hello; asks it something if there is one. */
     void reach(NodeId peer);
 
+    /** Dials a peer that was not reached again, without the usual pause. */
+    void redial(NodeId peer);
+
     /** Sends a member something before anything else. */
     void send(NodeId peer, Message.Notice notice);
 

@@ -9,7 +9,6 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.MemberTable.Known;
 import io.fluxgossip.protocol.message.MemberState;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The work of each probe interval: probes, timeouts of suspicions, and members to forget. */
 final class MemberRounds {
@@ -68,7 +67,7 @@ final class MemberRounds {
             heartbeats.beat();
             suspicions.suspectSilent(heartbeats, health);
         }
-        NodeId target = idle ? nextToAsk() : null;
+        NodeId target = idle ? selection.next() : null;
         if (target != null) {
             messenger.contact(target);
         }
@@ -76,15 +75,6 @@ final class MemberRounds {
         context.arm(
                 new Timer.MemberRound(),
                 context.untilNextRound(health.scaled(detection.interval().toMillis())));
-    }
-
-    /** In a quiet cluster the exchanges of topics come first. */
-    private @Nullable NodeId nextToAsk() {
-        if (!selection.isQuiet()) {
-            return selection.next();
-        }
-        long longest = PeerSelection.REST_MILLIS + 2 * detection.interval().toMillis();
-        return context.nowMillis() - probes.askedMillis() >= longest ? selection.successor() : null;
     }
 
     /** Whether time has stood still here, so that the silence of others says nothing. */

@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,8 @@ public final class Membership {
         changes = new MemberChanges(context, table, updates, heartbeats);
         suspicions = new Suspicions(context, table, changes);
         probes = new ProbeDetector(context, peers, table, suspicions, health, messenger);
-        gossip = new MemberGossip(context, local, nodes, updates, changes, heartbeats, health, messenger);
+        gossip = new MemberGossip(
+                context, peers.absences(), local, nodes, updates, changes, heartbeats, health, messenger);
         rounds = new MemberRounds(context, table, selection, probes, heartbeats, suspicions, health, messenger);
     }
 
@@ -163,6 +165,11 @@ public final class Membership {
         return gossip.greet(said);
     }
 
+    /** Sets how long the address of a member must refuse connections before the member has failed. */
+    public void failAfterRefusing(Duration time) {
+        probes.failAfterRefusing(time.toMillis());
+    }
+
     // Signs of life
 
     /** Something came from this member itself. */
@@ -189,15 +196,21 @@ public final class Membership {
 
     /** A peer could not be connected. */
     public void unreachable(NodeId peer) {
-        gossip.forgetPending(peer);
+        notReached(peer);
         if (local.hasJoined()) {
             probes.unreachable(peer);
         }
     }
 
+    private void notReached(NodeId peer) {
+        if (gossip.awaitWitness(peer)) {
+            probes.probeThroughOthers(peer);
+        }
+    }
+
     /** Nothing listens at the address of a peer. */
     public void refused(NodeId peer) {
-        gossip.forgetPending(peer);
+        notReached(peer);
         if (local.hasJoined()) {
             probes.refused(peer);
         }
@@ -230,6 +243,7 @@ public final class Membership {
 
     /** A peer has just got an answer from a member. */
     public void noteIndirectAck(NodeId peer, NodeId target) {
+        gossip.noteWitnessed(target);
         probes.acknowledged(target, peer);
     }
 

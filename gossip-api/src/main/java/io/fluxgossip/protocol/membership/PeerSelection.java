@@ -1,9 +1,6 @@
 package io.fluxgossip.protocol.membership;
 
-import io.fluxgossip.model.Detection;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeConfig.Selection;
-import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import java.util.ArrayList;
@@ -20,18 +17,9 @@ public final class PeerSelection {
     /** Rounds from one that may open a connection to the next, when there is no room for more. */
     private static final int ROUNDS_PER_DIAL = 20;
 
-    /** Turns at rest from one that opens a connection to the next, if an open connection can be used instead. */
-    private static final int RESTING_TURNS_PER_DIAL = 4;
-
     private final CoreContext context;
     private final Peers peers;
     private final Connected connected;
-
-    /** After so long without any event, a cluster is quiet. */
-    private static final long REST_AFTER_MILLIS = 5_000;
-
-    /** In a quiet cluster, the time between two exchanges with the successor, or with one set of holders. */
-    public static final long REST_MILLIS = 5_000;
 
     /** The connections of this node. */
     public interface Connected {
@@ -56,50 +44,22 @@ public final class PeerSelection {
         this.connected = connected;
     }
 
-    /**
-     * The next member by name. In a quiet cluster each node probes its successor every {@link #REST_MILLIS}: all
-     * members have different successors, so each one is asked equally often. Null if there is no other member.
-     */
-    @Nullable
-    public NodeId successor() {
-        int place = -1 - Collections.binarySearch(peers.all(), context.self());
-        return peers.isEmpty() ? null : peers.get(place % peers.size());
-    }
-
-    /** Whether nothing has happened for a while, and this node has the default settings for that. */
-    public boolean isQuiet() {
-        NodeConfig config = context.config();
-        Detection detection = config.detection();
-        return context.quietMillis() >= REST_AFTER_MILLIS
-                && detection.interval().equals(Detection.DEFAULT.interval())
-                && !detection.byHeartbeats()
-                && config.timing() == Timing.PHASED
-                && config.selection() == Selection.SHUFFLED;
-    }
-
     /** Null if nobody is there. */
     @Nullable
     public NodeId next() {
         if (peers.isEmpty()) {
             return null;
         }
-        return context.config().selection() == Selection.UNIFORM
-                ? anyone()
-                : nextInTurn(connected.hasRoom() ? 1 : ROUNDS_PER_DIAL);
-    }
-
-    /** Prefers open connections even if there is room: at rest, a new one would be closed before its second use. */
-    public @Nullable NodeId nextAtRest() {
-        return peers.isEmpty() ? null : nextInTurn(RESTING_TURNS_PER_DIAL);
+        return context.config().selection() == Selection.UNIFORM ? anyone() : nextInTurn();
     }
 
     private NodeId anyone() {
         return peers.get(context.chance().nextInt(peers.size()));
     }
 
-    private NodeId nextInTurn(int roundsPerDial) {
+    private NodeId nextInTurn() {
         roundsSinceDial++;
-        boolean mayDial = roundsSinceDial >= roundsPerDial;
+        boolean mayDial = connected.hasRoom() || roundsSinceDial >= ROUNDS_PER_DIAL;
         NodeId next = nextInOrder();
         // a pass may begin with the last one of the one before, and so with all the others in between
         int most = 2 * peers.size();

@@ -3,20 +3,14 @@ package io.fluxgossip.protocol.membership;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.RecentMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** All other members that are considered alive. Empty until the first view of the members is known. */
 public final class Peers {
-
-    /** Number of departed members whose last contact is remembered. */
-    private static final int MAX_DEPARTED = 4_096;
 
     private final NodeId self;
 
@@ -29,8 +23,7 @@ public final class Peers {
     private List<NodeId> arrived = List.of();
     private List<NodeId> departed = List.of();
 
-    /** When those who are gone were last there; of too many, those who went last. */
-    private final Map<NodeId, Long> lastThere = new RecentMap<>(MAX_DEPARTED);
+    private final Absences absences = new Absences();
 
     private OptionalLong apartSince = OptionalLong.empty();
 
@@ -44,8 +37,8 @@ public final class Peers {
         hash = 0;
         arrived = without(all, before);
         departed = without(before, all);
-        apartSince = lastThere.isEmpty() ? OptionalLong.empty() : earliestOf(arrived);
-        departed.forEach(peer -> lastThere.put(peer, nowMillis));
+        apartSince = absences.isEmpty() ? OptionalLong.empty() : earliestOf(arrived);
+        departed.forEach(peer -> absences.departed(peer, nowMillis));
     }
 
     /** Contains the peers of {@code other} without some, and does not report their changes. */
@@ -58,8 +51,7 @@ public final class Peers {
 
     private OptionalLong earliestOf(List<NodeId> back) {
         return back.stream()
-                .flatMap(peer -> Stream.ofNullable(lastThere.remove(peer)))
-                .mapToLong(millis -> millis)
+                .flatMapToLong(peer -> absences.arrived(peer).stream())
                 .min();
     }
 
@@ -92,6 +84,10 @@ public final class Peers {
      */
     public OptionalLong apartSince() {
         return apartSince;
+    }
+
+    public Absences absences() {
+        return absences;
     }
 
     /** Those that were there before the last change. */

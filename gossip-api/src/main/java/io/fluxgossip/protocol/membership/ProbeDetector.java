@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Failure detection by probes (SWIM; Das, Gupta and Motivala, DSN 2002). Every request is a probe, and every message of
@@ -21,11 +22,14 @@ import java.util.Set;
  */
 final class ProbeDetector {
 
-    /** Probe attempts before FAILED, as a multiple of those before SUSPECTED. */
+    /** Probe attempts between the end of a suspicion and FAILED, as a multiple of those before SUSPECTED. */
     private static final int LAST_TRIES = 2;
 
     /** How often others are asked about a member to which no connection leads. */
     private static final int TRIES_BY_OTHERS = 2;
+
+    /** The default of {@link #refusedMillis}, in timeouts of a probe. */
+    private static final int REFUSED_TIMEOUTS = 9;
 
     /** Members that are probed for others at once, at most. */
     private static final int MAX_INDIRECT = 1_024;
@@ -44,6 +48,9 @@ final class ProbeDetector {
     /** Whom to acknowledge when a member answers. */
     private final Map<NodeId, Set<NodeId>> askers = new LinkedHashMap<>();
 
+    /** How long an address must refuse connections before its process is taken to have ended. */
+    private long refusedMillis;
+
     private long lastNumber;
     private long askedMillis;
 
@@ -59,11 +66,19 @@ final class ProbeDetector {
         /** Whether no connection leads to it: others alone can find out. */
         boolean unreached;
 
-        /** Whether nothing listens at its address, so that it is not for want of time that it does not answer. */
-        boolean refused;
+        /** Attempts since the suspicion of the member has lasted long enough. */
+        int triesAfterSuspicion;
 
-        Probe(boolean last) {
+        /** The incarnation of the member when the probe began. Only a member that is up raises it. */
+        final long incarnation;
+
+        /** Since when the address has refused each connection; null if the last attempt was not refused. */
+        @Nullable
+        Long refusedSinceMillis;
+
+        Probe(boolean last, Known member) {
             this.last = last;
+            this.incarnation = member.memberState().incarnation();
         }
     }
 
@@ -81,6 +96,11 @@ final class ProbeDetector {
         this.suspicions = suspicions;
         this.health = health;
         this.messenger = messenger;
+        this.refusedMillis = REFUSED_TIMEOUTS * detection.timeout().toMillis();
+    }
+
+    void failAfterRefusing(long millis) {
+        refusedMillis = millis;
     }
 
     // What this node asks
@@ -89,9 +109,9 @@ final class ProbeDetector {
     void asked(NodeId peer, boolean probes) {
         askedMillis = context.nowMillis();
         Known known = table.get(peer);
-        boolean isProbe = probes && known != null && known.isPresent() && !detection.byHeartbeats();
-        if (isProbe && !this.probes.containsKey(peer)) {
-            Probe probe = new Probe(false);
+        boolean isProbe = probes && !detection.byHeartbeats();
+        if (isProbe && known != null && known.isPresent() && !this.probes.containsKey(peer)) {
+            Probe probe = new Probe(false, known);
             this.probes.put(peer, probe);
             armTimeout(peer, probe);
         }
@@ -104,9 +124,10 @@ final class ProbeDetector {
 
     private void armTimeout(NodeId peer, Probe probe) {
         probe.number = ++lastNumber;
+        long millis = detection.timeout().toMillis();
         context.arm(
                 new Timer.ProbeTimeout(peer, probe.number),
-                health.scaled(detection.timeout().toMillis()));
+                probe.refusedSinceMillis == null ? health.scaled(millis) : millis);
     }
 
     /**
@@ -119,13 +140,16 @@ final class ProbeDetector {
         if (probe == null || probe.number != number) {
             return;
         }
-        if (paused) {
+        if (paused || hasRefuted(peer, probe)) {
             probes.remove(peer);
         } else if (goesOn(peer, probe)) {
-            if (probe.refused) {
+            if (probe.refusedSinceMillis != null && probe.tries == TRIES_BY_OTHERS) {
                 suspect(peer);
             } else if (probe.last && probe.tries == detection.tries()) {
                 suspicions.judge(peer, false);
+            }
+            if (probe.unreached) {
+                messenger.redial(peer);
             }
             askAgain(peer, probe);
         } else {
@@ -133,14 +157,31 @@ final class ProbeDetector {
         }
     }
 
-    /** Whether a member is asked once more: a suspicion that others do not confirm lasts longer than the tries. */
+    /** Whether a member is asked once more. A suspected one has further attempts when its suspicion is over. */
     private boolean goesOn(NodeId peer, Probe probe) {
-        return probe.tries < triesOf(probe) || (probe.last && !probe.refused && !suspicions.isOver(peer));
+        if (!probe.last) {
+            return probe.tries < detection.tries();
+        }
+        Long refusedSince = probe.refusedSinceMillis;
+        if (!suspicions.isOver(peer) || (refusedSince != null && !isRefusedForLong(refusedSince))) {
+            return true;
+        }
+        return probe.triesAfterSuspicion++ < (probe.unreached ? TRIES_BY_OTHERS : LAST_TRIES * detection.tries());
+    }
+
+    private boolean isRefusedForLong(long sinceMillis) {
+        return context.nowMillis() - sinceMillis >= refusedMillis;
+    }
+
+    /** A refutation shows that some member reaches the suspected one. */
+    private boolean hasRefuted(NodeId peer, Probe probe) {
+        Known known = table.get(peer);
+        return probe.last && known != null && known.memberState().incarnation() > probe.incarnation;
     }
 
     private void end(NodeId peer, Probe probe) {
         probes.remove(peer);
-        if (!probe.refused && !suspicions.isShared(peer)) {
+        if (probe.refusedSinceMillis == null && !suspicions.isShared(peer)) {
             health.worsen();
         }
         if (probe.last) {
@@ -158,49 +199,51 @@ final class ProbeDetector {
         helpers(peer).forEach(messenger::contact);
     }
 
-    /** A member that is suspected gets more tries, since it has failed if it answers none of them. */
-    private int triesOf(Probe probe) {
-        return probe.last ? LAST_TRIES * detection.tries() : detection.tries();
-    }
-
     /** A member could not even be connected: others are asked at once, and soon once more. */
     void unreachable(NodeId peer) {
         Known known = table.get(peer);
         if (known != null && known.isPresent()) {
-            Probe probe = probes.computeIfAbsent(peer, unknown -> new Probe(false));
-            if (!probe.unreached && probe.tries < triesOf(probe)) {
+            Probe probe = probes.computeIfAbsent(peer, unknown -> new Probe(false, known));
+            probe.refusedSinceMillis = null;
+            if (!probe.unreached && (probe.last || probe.tries < detection.tries())) {
                 probe.unreached = true;
-                probe.tries = Math.max(probe.tries, triesOf(probe) - TRIES_BY_OTHERS);
+                probe.tries = Math.max(probe.tries, detection.tries() - TRIES_BY_OTHERS);
                 askAgain(peer, probe);
             }
         }
     }
 
     /**
-     * Nothing listens at the address of a member: its process has ended, unless others are still connected to it. They
-     * are asked twice. A member that leaves the cluster may have said so to some members only, so there is time for
-     * that.
+     * The address of a member has refused a connection. Its process has ended, or a proxy before it restarts, or the
+     * member only dials out. So it is dialled again and probed through others, and has failed when that has gone on for
+     * {@link #refusedMillis}. A member that leaves may have said so to some members only, so it gets the usual
+     * time.
      */
     void refused(NodeId peer) {
         Known known = table.get(peer);
+        if (known == null || !known.isPresent()) {
+            return;
+        }
         Probe before = probes.get(peer);
-        if (known != null && known.memberState().phase() == MemberState.Phase.LEAVING) {
+        if (known.memberState().phase() == MemberState.Phase.LEAVING) {
             unreachable(peer);
-        } else if (known != null && known.isPresent() && (before == null || !before.refused)) {
-            Probe last = new Probe(true);
+        } else if (before == null || before.refusedSinceMillis == null || hasRefuted(peer, before)) {
+            Probe last = new Probe(true, known);
             last.unreached = true;
-            last.refused = true;
-            last.tries = triesOf(last) - TRIES_BY_OTHERS;
+            last.refusedSinceMillis = context.nowMillis();
             probes.put(peer, last);
             askAgain(peer, last);
+        } else if (before.tries > TRIES_BY_OTHERS && isRefusedForLong(before.refusedSinceMillis)) {
+            end(peer, before);
         }
     }
 
     /** Probes a member that is suspected, until it answers or has failed. */
     void probeLast(NodeId peer) {
         Probe probe = probes.get(peer);
-        if (probe == null || !probe.last) {
-            Probe last = new Probe(true);
+        Known known = table.get(peer);
+        if (known != null && (probe == null || !probe.last)) {
+            Probe last = new Probe(true, known);
             probes.put(peer, last);
             askAgain(peer, last);
         }
@@ -214,7 +257,11 @@ final class ProbeDetector {
             messenger.send(peer, question);
         }
         if (probe.unreached || probe.tries > 1) {
-            helpers(peer).forEach(helper -> messenger.send(helper, question));
+            Set<NodeId> helpers = helpers(peer);
+            if (probe.refusedSinceMillis != null && probe.tries == TRIES_BY_OTHERS) {
+                helpers.addAll(connectedBut(peer)); // few may be connected to a member that only dials out
+            }
+            helpers.forEach(helper -> messenger.send(helper, question));
         }
         armTimeout(peer, probe);
     }
@@ -224,8 +271,7 @@ final class ProbeDetector {
      * to: they can answer at once, and a node that hardly reaches anybody has no use for the rest.
      */
     private Set<NodeId> helpers(NodeId target) {
-        List<NodeId> connected = new ArrayList<>(messenger.connected());
-        connected.removeIf(peer -> peer.equals(target) || !peers.contains(peer));
+        List<NodeId> connected = connectedBut(target);
         Set<NodeId> helpers = new LinkedHashSet<>();
         Known known = table.get(target);
         if (known != null && known.reachedBy() != null && connected.remove(known.reachedBy())) {
@@ -242,6 +288,17 @@ final class ProbeDetector {
             }
         }
         return helpers;
+    }
+
+    private List<NodeId> connectedBut(NodeId target) {
+        List<NodeId> connected = new ArrayList<>(messenger.connected());
+        connected.removeIf(peer -> peer.equals(target) || !peers.contains(peer));
+        return connected;
+    }
+
+    /** Asks other members whether they reach a member that has failed here. */
+    void probeThroughOthers(NodeId target) {
+        helpers(target).forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
     }
 
     /** Answers that came while this node stood still count no more. */

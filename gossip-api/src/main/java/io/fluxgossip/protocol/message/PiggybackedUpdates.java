@@ -9,8 +9,10 @@ import java.util.List;
  * @param size how many it holds; 0 of a node that does not take part in membership
  * @param news member states that the receiver may not know
  * @param beats heartbeats, where failures are detected by them
+ * @param absences of nodes whose owned values or events are still remembered
  */
-public record PiggybackedUpdates(long fingerprint, int size, List<MemberState> news, List<Beat> beats) {
+public record PiggybackedUpdates(
+        long fingerprint, int size, List<MemberState> news, List<Beat> beats, List<Absence> absences) {
 
     /** The updates of a node that takes no part. */
     public static final PiggybackedUpdates NONE = new PiggybackedUpdates(0, 0, List.of());
@@ -20,7 +22,13 @@ public record PiggybackedUpdates(long fingerprint, int size, List<MemberState> n
         this(fingerprint, size, news, List.of());
     }
 
+    /** Creates updates without absences. */
+    public PiggybackedUpdates(long fingerprint, int size, List<MemberState> news, List<Beat> beats) {
+        this(fingerprint, size, news, beats, List.of());
+    }
+
     public PiggybackedUpdates {
+        absences = List.copyOf(absences);
         news = List.copyOf(news);
         beats = List.copyOf(beats);
         if (size < 0) {

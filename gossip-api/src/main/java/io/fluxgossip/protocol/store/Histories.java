@@ -49,9 +49,16 @@ final class Histories {
 
     private final RunningFingerprint fingerprint;
 
+    /** Receives each origin of which more, or less, is known than before. */
+    private Consumer<NodeId> listener = origin -> {};
+
     Histories(GcWatermark gc, RunningFingerprint fingerprint) {
         this.gc = gc;
         this.fingerprint = fingerprint;
+    }
+
+    void tellChanges(Consumer<NodeId> next) {
+        listener = next;
     }
 
     NavigableMap<NodeId, History> listed() {
@@ -256,6 +263,7 @@ final class Histories {
         long before = history.watermark();
         int lackedBefore = history.ranges().lacksRefused() ? 1 : 0;
         step.accept(history.ranges());
+        listener.accept(history.origin());
         lacking += (history.ranges().lacksRefused() ? 1 : 0) - lackedBefore;
         if (history.watermark() != before) {
             fingerprint.addToDigest(Fingerprint.shareOf(history.hash(), history.watermark())

@@ -14,11 +14,13 @@ import io.fluxgossip.protocol.table.ReceivedRanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SortedSet;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -43,6 +45,21 @@ public final class JournalCursor implements PieceReader {
 
     private final NavigableMap<NodeId, ReceivedRanges> told = new TreeMap<>();
 
+    /** Origins of which the journal may lack something, so that a batch costs the same however many there were. */
+    private final NavigableSet<NodeId> due;
+
+    /** Origins in the batches that the journal has not stored yet. */
+    private final Set<NodeId> underWay = new HashSet<>();
+
+    /** Number of origins in {@link #told} at which those are removed that the replica has forgotten. */
+    private int pruneAt;
+
+    /**
+     * The key hashes of values that have ended without a write and without a lifetime, such as absorbed cells. They are
+     * gone when their tombstones are purged; a restart would bring them back otherwise.
+     */
+    private final NavigableMap<Version, Long> ended = new TreeMap<>();
+
     /** How much of each history the journal has taken. */
     private final Map<NodeId, Long> kept = new HashMap<>();
 
@@ -64,14 +81,21 @@ public final class JournalCursor implements PieceReader {
      * @param leaseMillis the time by which lifetimes are counted, at a time of inputs
      */
     public JournalCursor(String topic, Replica replica, LongUnaryOperator leaseMillis) {
+        this(topic, replica, leaseMillis, origins(replica));
+        replica.keyIndex().histories().tellChanges(due::add);
+    }
+
+    private JournalCursor(String topic, Replica replica, LongUnaryOperator leaseMillis, NavigableSet<NodeId> due) {
         this.topic = topic;
         this.replica = replica;
         this.leaseMillis = leaseMillis;
+        this.due = due;
     }
 
     /** The replica was read from the journal: there is nothing to write. */
     public void skipAll() {
-        for (NodeId origin : origins()) {
+        underWay.addAll(due);
+        for (NodeId origin : due) {
             History history = replica.historyToTell(origin);
             if (history != null) {
                 ReceivedRanges ranges = told.computeIfAbsent(origin, first -> new ReceivedRanges());
@@ -82,9 +106,9 @@ public final class JournalCursor implements PieceReader {
         taken();
     }
 
-    /** A cursor at the beginning of the same replica. */
+    /** Returns a cursor that reads all that the replica holds now. Later changes are left to this cursor. */
     public JournalCursor anew() {
-        return new JournalCursor(topic, replica, leaseMillis);
+        return new JournalCursor(topic, replica, leaseMillis, origins(replica));
     }
 
     /**
@@ -109,6 +133,16 @@ public final class JournalCursor implements PieceReader {
             if (previous != null && !previous.isTombstone() && isEnd(update.entry())) {
                 gone.put(previous.key().longHash(), previous.version());
             }
+            Entry entry = update.entry();
+            if (previous != null
+                    && entry != null
+                    && entry.isTombstone()
+                    && entry.isSameWriteAs(previous)
+                    && entry.ttlMillis() == 0) {
+                ended.put(entry.version(), entry.key().longHash());
+            } else if (previous != null && entry != null && !ended.isEmpty()) {
+                ended.remove(previous.version());
+            }
         }
     }
 
@@ -118,6 +152,10 @@ public final class JournalCursor implements PieceReader {
 
     /** Whether values have ended that the journal may still contain. */
     public boolean hasGone() {
+        while (!ended.isEmpty() && !replica.knows(ended.firstKey())) {
+            Map.Entry<Version, Long> purged = ended.pollFirstEntry();
+            gone.putIfAbsent(purged.getValue(), purged.getKey());
+        }
         return !gone.isEmpty();
     }
 
@@ -132,6 +170,7 @@ public final class JournalCursor implements PieceReader {
             if (ranges != null && ranges.covers(entry.timestamp())) {
                 told.remove(entry.origin());
                 kept.remove(entry.origin());
+                due.add(entry.origin());
             }
         }
     }
@@ -145,7 +184,18 @@ public final class JournalCursor implements PieceReader {
     /** The journal has stored the piece that was created last. */
     public void taken() {
         completePiecesKept = completePieces;
-        told.forEach((origin, ranges) -> kept.put(origin, ranges.knownUpTo()));
+        for (NodeId origin : underWay) {
+            ReceivedRanges ranges = told.get(origin);
+            if (ranges != null) {
+                kept.put(origin, ranges.knownUpTo());
+            }
+        }
+        underWay.clear();
+        if (told.size() >= pruneAt) {
+            told.keySet().removeIf(origin -> replica.historyToTell(origin) == null);
+            kept.keySet().retainAll(told.keySet());
+            pruneAt = 2 * told.size() + 1;
+        }
     }
 
     /** How much of a history the journal has taken. */
@@ -159,9 +209,14 @@ public final class JournalCursor implements PieceReader {
         List<Run> runs = new ArrayList<>();
         List<Run> beyondGaps = new ArrayList<>();
         boolean all = true;
-        for (NodeId origin : origins()) {
+        while (all && !due.isEmpty()) {
+            NodeId origin = due.first();
             History history = replica.historyToTell(origin);
-            all = all && (history == null || cut(history, budget, runs, beyondGaps));
+            underWay.add(origin);
+            all = history == null || cut(history, budget, runs, beyondGaps);
+            if (all) {
+                due.remove(origin);
+            }
         }
         completePieces += all ? 1 : 0;
         if (all && beyondGaps.isEmpty()) {
@@ -173,8 +228,8 @@ public final class JournalCursor implements PieceReader {
     }
 
     /** Those that were retired lately among them: that nothing of them counts has to be known as well. */
-    private SortedSet<NodeId> origins() {
-        SortedSet<NodeId> origins = new TreeSet<>(replica.histories().keySet());
+    private static NavigableSet<NodeId> origins(Replica replica) {
+        NavigableSet<NodeId> origins = new TreeSet<>(replica.histories().keySet());
         origins.addAll(replica.latelyRetired());
         return origins;
     }

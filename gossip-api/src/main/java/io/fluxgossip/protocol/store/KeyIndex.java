@@ -30,6 +30,8 @@ final class KeyIndex {
     /** The bytes of keys and values together. */
     private long bytes;
 
+    private HeapBudget.Account heap = HeapBudget.unlimited().open(false, false);
+
     private volatile int tombstones;
 
     /** Values whose owners are gone. */
@@ -75,6 +77,17 @@ final class KeyIndex {
     /** Bytes of all keys and values that are held. */
     long bytes() {
         return bytes;
+    }
+
+    HeapBudget.Account heap() {
+        return heap;
+    }
+
+    /** Moves the entries to another account. */
+    void chargeTo(HeapBudget.Account account) {
+        heap.close();
+        heap = account;
+        entries.forEach(entry -> account.replace(null, entry));
     }
 
     /** Keys that have no value, and are kept. */
@@ -330,6 +343,7 @@ final class KeyIndex {
     }
 
     private void count(@Nullable Entry before, @Nullable Entry now) {
+        heap.replace(before, now);
         bytes += (now == null ? 0 : now.payloadBytes()) - (before == null ? 0 : before.payloadBytes());
         int change = (now != null && now.isTombstone() ? 1 : 0) - (before != null && before.isTombstone() ? 1 : 0);
         if (change != 0) {

@@ -16,7 +16,6 @@ import io.fluxgossip.protocol.store.Outcome.Refusal;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -279,9 +278,14 @@ public final class Replica implements Store {
         return keyIndex.histories().lacksMore();
     }
 
-    /** Takes no more data while this is true, whatever the limits of the topic are. */
-    public void limit(BooleanSupplier outOfMemory) {
-        merge.limit(outOfMemory);
+    /** From here on the entries count towards this budget, whatever the limits of the topic are. */
+    public void chargeTo(HeapBudget budget, boolean holdsCells) {
+        keyIndex.chargeTo(budget.open(holdsEvents(), holdsCells));
+    }
+
+    /** The topic is closed, so its entries count no longer. */
+    public void releaseBudget() {
+        keyIndex.heap().close();
     }
 
     /** Refuses a local write that is over a limit, or whose condition does not hold. */

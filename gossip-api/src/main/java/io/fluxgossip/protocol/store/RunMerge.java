@@ -11,7 +11,6 @@ import io.fluxgossip.protocol.store.Outcome.Refusal;
 import io.fluxgossip.protocol.table.EntryTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +27,6 @@ final class RunMerge {
 
     private Limits limits;
 
-    /** Whether this process can take no more data, whatever the limits of the topic are. */
-    private BooleanSupplier isOutOfMemory = () -> false;
-
     /** Whether something was refused for want of room, since this was last asked. */
     private boolean lacksRoom;
 
@@ -46,10 +42,6 @@ final class RunMerge {
 
     void limit(Limits changed) {
         limits = changed;
-    }
-
-    void limit(BooleanSupplier outOfMemory) {
-        isOutOfMemory = outOfMemory;
     }
 
     /** One run, being merged. */
@@ -275,7 +267,7 @@ final class RunMerge {
             throw WriteRefusedException.topicFull(topic, limits.maxKeys());
         }
         if (value != null && !hasBytesFor(key, bytes)) {
-            throw isOutOfMemory.getAsBoolean()
+            throw isWithinMaxBytes(bytes - payloadOf(valueOf(key)))
                     ? WriteRefusedException.outOfMemory(topic)
                     : WriteRefusedException.topicTooLarge(topic, limits.maxBytes());
         }
@@ -288,14 +280,26 @@ final class RunMerge {
 
     /** Whether an entry may take so many bytes: they fit, or are no more than before. */
     boolean hasBytesFor(Bytes key, int bytes) {
-        boolean isFull = isOutOfMemory.getAsBoolean();
-        long most = limits.maxBytes() - (holdsEvents ? limits.maxBytes() / SHARE_FOR_ARRIVALS : 0);
-        if (keyIndex.bytes() + bytes <= most && !isFull) {
+        HeapBudget.Account heap = keyIndex.heap();
+        if (isWithinMaxBytes(bytes) && heap.fits(heap.weight(bytes), false)) {
             return true;
         }
         Entry held = valueOf(key);
-        int before = held == null ? 0 : held.payloadBytes();
-        return bytes <= before || (keyIndex.bytes() - before + bytes <= most && !isFull);
+        if (held == null) {
+            return bytes == 0;
+        }
+        int before = held.payloadBytes();
+        return bytes <= before
+                || (isWithinMaxBytes(bytes - before) && heap.fits(heap.weight(bytes) - heap.weight(before), true));
+    }
+
+    private boolean isWithinMaxBytes(int more) {
+        long most = limits.maxBytes() - (holdsEvents ? limits.maxBytes() / SHARE_FOR_ARRIVALS : 0);
+        return keyIndex.bytes() + more <= most;
+    }
+
+    private static int payloadOf(@Nullable Entry entry) {
+        return entry == null ? 0 : entry.payloadBytes();
     }
 
     private @Nullable Entry valueOf(Bytes key) {
@@ -308,11 +312,13 @@ final class RunMerge {
     }
 
     boolean isHalfFull() {
-        return keyIndex.bytes() > limits.maxBytes() / 2;
+        return keyIndex.bytes() > limits.maxBytes() / 2 || keyIndex.heap().isHalfFull();
     }
 
     boolean isFull() {
-        return keys() >= limits.maxKeys() || keyIndex.bytes() >= limits.maxBytes() || isOutOfMemory.getAsBoolean();
+        return keys() >= limits.maxKeys()
+                || keyIndex.bytes() >= limits.maxBytes()
+                || !keyIndex.heap().fits(keyIndex.heap().weight(0), holdsEvents);
     }
 
     /**

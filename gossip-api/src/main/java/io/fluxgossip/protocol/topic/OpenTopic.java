@@ -1,11 +1,13 @@
 package io.fluxgossip.protocol.topic;
 
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
@@ -25,8 +27,11 @@ import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +70,9 @@ public final class OpenTopic {
 
     /** Where the journal of a durable topic is; null if it has none. */
     private @Nullable JournalCursor journal;
+
+    /** The ends of the lifetimes that this node has begun to count after an undecided step of its clock, by key. */
+    private final Map<Bytes, Long> sinceStep = new LinkedHashMap<>();
 
     private Mode mode;
 
@@ -334,6 +342,9 @@ public final class OpenTopic {
 
     /** Takes note of what has changed and will have to be looked at again. */
     public void changed(List<Update> updates) {
+        if (context.physicalClock().isStepUndecided()) {
+            updates.forEach(this::noteSinceStep);
+        }
         if (events != null) {
             events.changed(updates);
             return;
@@ -354,6 +365,44 @@ public final class OpenTopic {
             roomReviewArmed = true;
             context.arm(new Timer.RoomReview(name()), ROOM_REVIEW_MILLIS);
         }
+    }
+
+    private void noteSinceStep(Update update) {
+        Lease lease = timedLease(update.entry());
+        Lease before = timedLease(update.previous());
+        if (lease == null) {
+            sinceStep.remove(update.key());
+        } else if (before == null || before.endMillis() != lease.endMillis()) {
+            sinceStep.put(update.key(), lease.endMillis());
+        }
+    }
+
+    private static @Nullable Lease timedLease(@Nullable Entry entry) {
+        return entry == null || entry.isTombstone() || entry.ttlMillis() == 0 ? null : entry.lease();
+    }
+
+    /**
+     * Peers have shown what a step of the clock was. Values that arrived after the step keep their remaining time.
+     *
+     * @param sleptMillis by how much the time of lifetimes has advanced; 0 if the clock was only set
+     */
+    public void stepDecided(long sleptMillis) {
+        if (sleptMillis > 0) {
+            List<Update> moved = new ArrayList<>();
+            sinceStep.forEach((key, endMillis) -> {
+                Entry held = replica.get(key);
+                Lease lease = timedLease(held);
+                if (held != null && lease != null && lease.endMillis() == endMillis) {
+                    long end = endMillis + Math.min(sleptMillis, Long.MAX_VALUE - endMillis);
+                    Lease later = new Lease(lease.ttlMillis(), end, lease.owned(), lease.orphaned());
+                    moved.add(replica.replace(
+                            held,
+                            new Entry(key, held.value(), held.timestamp(), held.origin(), later, held.seenMillis())));
+                }
+            });
+            changed(moved);
+        }
+        sinceStep.clear();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.membership.Absences;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayDeque;
@@ -37,19 +38,16 @@ final class OwnedEntries {
     /** What is still to be hidden, shown or ended. */
     private final Deque<Bytes> due = new ArrayDeque<>();
 
+    /** When absent owners are reviewed next. */
+    private long reviewMillis = Long.MAX_VALUE;
+
     /** One life, as this node judges it. */
     private static final class Owner {
         private final Set<Bytes> keys = new LinkedHashSet<>();
         private boolean present;
-        private long judgedMillis;
 
-        Owner(boolean present, long nowMillis) {
-            judge(present, nowMillis);
-        }
-
-        void judge(boolean isPresent, long nowMillis) {
-            present = isPresent;
-            judgedMillis = nowMillis;
+        Owner(boolean present) {
+            this.present = present;
         }
     }
 
@@ -69,9 +67,9 @@ final class OwnedEntries {
         if (entry != null && entry.isOwned() && !entry.isTombstone()) {
             Owner owner = owners.get(entry.origin().life());
             if (owner == null) {
-                owner = new Owner(peers.isPresent(entry.origin()), context.nowMillis());
+                owner = new Owner(peers.isPresent(entry.origin()));
                 owners.put(entry.origin().life(), owner);
-                armEnd(owner);
+                armEnd(entry.origin().life(), owner);
             }
             owner.keys.add(entry.key());
         }
@@ -93,9 +91,9 @@ final class OwnedEntries {
         owners.forEach((life, owner) -> {
             boolean present = peers.isPresent(life);
             if (present != owner.present) {
-                owner.judge(present, context.nowMillis());
+                owner.present = present;
                 due.addAll(owner.keys);
-                armEnd(owner);
+                armEnd(life, owner);
             } else if (!present && hasStartedAnew(life)) {
                 due.addAll(owner.keys);
             }
@@ -115,14 +113,19 @@ final class OwnedEntries {
         }
     }
 
-    private void armEnd(Owner owner) {
+    private void armEnd(NodeId life, Owner owner) {
         if (!owner.present) {
-            context.arm(new Timer.Expiry(topic, 0), rememberedMillis());
+            long delay = Math.max(1, Math.min(untilForgotten(life), Absences.REVIEW_MILLIS));
+            if (context.nowMillis() + delay < reviewMillis) {
+                reviewMillis = context.nowMillis() + delay;
+                context.arm(new Timer.Expiry(topic, 0), delay);
+            }
         }
     }
 
-    private long rememberedMillis() {
-        return context.config().detection().forgetAfter().toMillis();
+    private long untilForgotten(NodeId life) {
+        long remembered = context.config().detection().forgetAfter().toMillis();
+        return peers.absences().untilGoneFor(life, remembered, context.nowMillis());
     }
 
     private boolean hasStartedAnew(NodeId life) {
@@ -134,8 +137,7 @@ final class OwnedEntries {
     }
 
     private boolean isOver(NodeId life, Owner owner) {
-        return !owner.present
-                && (context.nowMillis() - owner.judgedMillis >= rememberedMillis() || hasStartedAnew(life));
+        return !owner.present && (untilForgotten(life) == 0 || hasStartedAnew(life));
     }
 
     /** A timer has run out: returns what has changed. */
@@ -146,6 +148,10 @@ final class OwnedEntries {
                     due.addAll(owner.keys);
                 }
             });
+        }
+        if (reviewMillis <= context.nowMillis()) {
+            reviewMillis = Long.MAX_VALUE;
+            owners.forEach(this::armEnd);
         }
         List<Update> updates = new ArrayList<>();
         while (updates.size() < SLICE && !due.isEmpty()) {

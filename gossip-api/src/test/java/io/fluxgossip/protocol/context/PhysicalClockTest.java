@@ -60,8 +60,8 @@ class PhysicalClockTest {
         assertThat(clock.elapsedMillis(NOW + 1)).as("not known yet").isEqualTo(NOW + 1);
         clock.compare("a", NOW + HOUR, 0, NOW + 1);
         assertThat(clock.elapsedMillis(NOW + 1)).isEqualTo(NOW + HOUR);
-        assertThat(clock.takeSlept()).isTrue();
-        assertThat(clock.takeSlept()).isFalse();
+        assertThat(clock.takeSlept()).isPositive();
+        assertThat(clock.takeSlept()).isZero();
     }
 
     @Test
@@ -70,7 +70,7 @@ class PhysicalClockTest {
         clock.set(NOW + 1, NOW + HOUR);
         clock.compare("a", NOW + 1, 0, NOW + 1);
         assertThat(clock.elapsedMillis(NOW + 1)).isEqualTo(NOW + 1);
-        assertThat(clock.takeSlept()).isFalse();
+        assertThat(clock.takeSlept()).isZero();
     }
 
     @Test

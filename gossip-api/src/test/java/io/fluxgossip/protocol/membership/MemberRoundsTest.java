@@ -39,11 +39,11 @@ class MemberRoundsTest {
     }
 
     @Test
-    void withoutTopicsAndWhileNothingHappensTheNextMemberIsAskedEverySevenSeconds() {
+    void withoutTopicsAndWhileNothingHappensOneMemberIsAskedEachSecond() {
         node.pass(10 * SECOND);
         node.contacted.clear();
         node.pass(5 * MINUTE);
-        assertThat(node.contacted).hasSizeBetween(35, 45).containsOnly("a");
+        assertThat(node.contacted).hasSizeBetween(290, 310).containsOnly("a", "b", "c", "d", "e", "f");
     }
 
     @Test

@@ -195,4 +195,9 @@ final class OneMember implements MemberMessenger {
     public List<NodeId> connected() {
         return connected.stream().map(OneMember::id).toList();
     }
+
+    @Override
+    public void redial(NodeId peer) {
+        // The tests report the result of each dial themselves.
+    }
 }

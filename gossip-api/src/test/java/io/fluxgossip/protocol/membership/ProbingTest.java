@@ -147,7 +147,7 @@ class ProbingTest {
     @Test
     void oneThatNobodyElseSuspectsIsGivenUpAfterTheLongestSuspicion() {
         untilSuspected();
-        assertGivenUpAfter(LONGEST_SUSPICION);
+        assertGivenUpAfter(LONGEST_SUSPICION + LAST_PROBE);
     }
 
     @Test
@@ -159,19 +159,19 @@ class ProbingTest {
                 OneMember.suspected("a", "c"),
                 OneMember.suspected("a", "c"),
                 OneMember.suspected("a", "d"));
-        assertGivenUpAfter(LAST_PROBE);
+        assertGivenUpAfter(SHORTEST_SUSPICION + LAST_PROBE);
     }
 
     @Test
-    void oneAtWhoseAddressNothingListensIsGivenUpWhenOthersHaveBeenAskedTwice() {
+    void oneWhoseAddressKeepsRefusingIsGivenUpAfterNineTimeouts() {
+        node.silence("a");
         node.input(() -> node.membership.refused(OneMember.id("a")));
         assertThat(node.askedAbout("a")).hasSize(HELPERS).doesNotContain("a");
-        node.pass(TIMEOUT - 1);
-        assertThat(node.statusOf("a")).isEqualTo(MemberStatus.ALIVE);
-        node.pass(TIMEOUT);
-        assertThat(node.askedAbout("a")).hasSize(2 * HELPERS).doesNotContain("a");
-        assertThat(node.statusOf("a")).isEqualTo(MemberStatus.SUSPECTED);
-        node.pass(1);
+        for (int timeouts = 1; timeouts <= 9; timeouts++) {
+            assertThat(node.statusOf("a")).isEqualTo(timeouts <= 2 ? MemberStatus.ALIVE : MemberStatus.SUSPECTED);
+            node.pass(TIMEOUT);
+            node.input(() -> node.membership.refused(OneMember.id("a")));
+        }
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.FAILED);
         assertThat(node.membership.localHealth()).as("this node is not slow").isZero();
     }

@@ -8,6 +8,7 @@ import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Absence;
 import io.fluxgossip.protocol.message.AgreementView;
 import io.fluxgossip.protocol.message.Beat;
 import io.fluxgossip.protocol.message.CodedSymbol;
@@ -180,7 +181,11 @@ final class Arbitrary {
         return flag()
                 ? PiggybackedUpdates.NONE
                 : new PiggybackedUpdates(
-                        flag() ? 0 : random.nextLong(), smallNumber(), list(this::memberState), list(this::beat));
+                        flag() ? 0 : random.nextLong(),
+                        smallNumber(),
+                        list(this::memberState),
+                        list(this::beat),
+                        list(() -> new Absence(origin(), number())));
     }
 
     private Beat beat() {

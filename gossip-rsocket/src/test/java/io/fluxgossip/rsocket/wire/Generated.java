@@ -7,6 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.Absence;
 import io.fluxgossip.protocol.message.AgreementView;
 import io.fluxgossip.protocol.message.Beat;
 import io.fluxgossip.protocol.message.CodedSymbol;
@@ -420,7 +421,8 @@ final class Generated {
         return memberUpdates.fingerprint() == 0
                 && memberUpdates.size() == 0
                 && memberUpdates.news().isEmpty()
-                && memberUpdates.beats().isEmpty();
+                && memberUpdates.beats().isEmpty()
+                && memberUpdates.absences().isEmpty();
     }
 
     private static Proto.PiggybackedUpdates memberUpdates(PiggybackedUpdates memberUpdates) {
@@ -431,6 +433,17 @@ final class Generated {
                         .map(Generated::memberState)
                         .toList())
                 .addAllBeats(memberUpdates.beats().stream().map(Generated::beat).toList())
+                .addAllAbsences(memberUpdates.absences().stream()
+                        .map(Generated::absence)
+                        .toList())
+                .build();
+    }
+
+    private static Proto.Absence absence(Absence absence) {
+        return Proto.Absence.newBuilder()
+                .setName(absence.member().name())
+                .setGeneration(absence.member().generation())
+                .setMillis(absence.millis())
                 .build();
     }
 
