@@ -65,6 +65,7 @@
     <jsr305.version>3.0.2</jsr305.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>3.1.7</jackson.version>
+    <jackson2.version>2.21.2</jackson2.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Optional, and built with the Reactor, Micrometer and Jackson above. -->
     <spring-boot.version>4.1.2</spring-boot.version>
@@ -92,6 +93,7 @@
     <playwright.version>1.64.0</playwright.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
+    <lincheck.version>3.7</lincheck.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
 
@@ -213,6 +215,11 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -38,6 +38,11 @@
     </dependency>
 
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -61,6 +66,13 @@
     <dependency>
       <groupId>io.projectreactor.tools</groupId>
       <artifactId>blockhound-junit-platform</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Explores interleavings of threads. -->
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <version>${lincheck.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

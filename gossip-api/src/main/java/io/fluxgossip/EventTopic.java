@@ -29,7 +29,8 @@ public interface EventTopic<T> extends ReplicatedTopic {
      * sends another one. Completes when this node has applied the event, and does not wait for other nodes; {@link
      * #whenHeldBy} does.
      *
-     * <p>If the events that are kept take {@link EventSpec#maxBytes}, the event waits for room, for 30 s at most.
+     * <p>If the events that are kept take {@link EventSpec#maxBytes}, the event waits for room, for 30 s at most. It is
+     * refused at once if waiting events take a sixteenth of the heap.
      *
      * @return fails with a {@link WriteRefusedException} if the event is too large or there is no room, an {@link
      *     OverloadedException}, a {@link NodeClosedException} or a {@link TopicClosedException}. Nothing was sent then
@@ -40,7 +41,8 @@ public interface EventTopic<T> extends ReplicatedTopic {
      * Sends an event to some members. All members hold the event, but only the subscribers of the selected ones receive
      * it.
      *
-     * @return fails as {@link #publish(Object)} does, and with an {@link IllegalArgumentException} if no member matches
+     * @return fails as {@link #publish(Object)} does, and with an {@link IllegalArgumentException} if no member
+     *     matches. Names are checked when this node has met the members, and those that have left or failed still count
      */
     Mono<Version> publish(T payload, To recipients);
 
@@ -54,12 +56,25 @@ public interface EventTopic<T> extends ReplicatedTopic {
     Mono<Void> publishAll(Publisher<? extends T> payloads);
 
     /**
-     * Emits each event that is sent from now on, and how many were missed. Events of other members that are sent before
-     * the topic is {@link #ready()} may be left out. Completes when the topic or the node is closed.
+     * Emits each event that is sent from now on, and how many were missed. That includes events that are sent before
+     * the topic is {@link #ready()}. Completes when the topic or the node is closed.
      */
     Flux<Event<T>> events();
 
-    /** Emits the payloads of {@link #events()}. Missed events are left out, and the log names those it cannot read. */
+    /**
+     * Returns a stream like {@link #events()} that remembers its position. Its first subscription begins now, and each
+     * later one continues after the last element that was delivered, so {@code retry()} skips only the event whose
+     * handler failed.
+     *
+     * <p>Elements that an operator has queued count as delivered: use {@code doOnNext} or {@code concatMap} before
+     * {@code retry}, not {@code publishOn} or {@code flatMap}. A second subscriber at the same time gets an {@link
+     * IllegalStateException}.
+     */
+    default Flux<Event<T>> resumable() {
+        return Flux.error(new UnsupportedOperationException(getClass() + " does not implement resumable"));
+    }
+
+    /** Emits the payloads of {@link #events()}. The log warns of events that were missed or cannot be read. */
     Flux<T> payloads();
 
     /**
@@ -68,9 +83,7 @@ public interface EventTopic<T> extends ReplicatedTopic {
      */
     Flux<Event<T>> replay();
 
-    /**
-     * Completes when this node receives each event that any member sends from now on: see {@link TopicView#ready()}.
-     */
+    /** Completes when this node holds the events that the members keep: see {@link TopicView#ready()}. */
     @Override
     Mono<Void> ready();
 

@@ -56,7 +56,10 @@ final class EventChecks {
 
     /** An event that was accepted; its number is its place in the list. */
     private record Sent(
-            String payload, Duration at, @Nullable Set<String> recipients) {
+            int order,
+            String payload,
+            Duration at,
+            @Nullable Set<String> recipients) {
         boolean isFor(String member) {
             return recipients == null || recipients.contains(member);
         }
@@ -80,6 +83,10 @@ final class EventChecks {
         private final Opening at;
         private final String member;
         private final Duration since = clock.get();
+
+        /** Number of events that had been accepted at the subscription. */
+        private final int order = byPayload.size();
+
         private final boolean fromKept;
         private final boolean isSlow;
         private final Map<NodeId, List<Event<String>>> bySender = new LinkedHashMap<>();
@@ -142,7 +149,7 @@ final class EventChecks {
 
     /** The topic has accepted an event. */
     void sent(EventTopic<String> topic, int number, @Nullable Set<String> recipients) {
-        of(topic).sent.add(new Sent(payload(number), clock.get(), recipients));
+        of(topic).sent.add(new Sent(byPayload.size() + 1, payload(number), clock.get(), recipients));
         byPayload.put(payload(number), of(topic));
     }
 
@@ -241,9 +248,8 @@ final class EventChecks {
     /** @param heard the highest number that any subscriber of a node that is up has heard of */
     private void check(Log log, Opening from, int heard) {
         Duration begin = log.since;
-        int before = (int) from.sent.stream()
-                .filter(sent -> sent.at().compareTo(begin) <= 0)
-                .count();
+        int before = (int)
+                from.sent.stream().filter(sent -> sent.order() <= log.order).count();
         int last = from.ended == null ? from.sent.size() : heard;
         Set<Long> received = new TreeSet<>();
         int next = -1;
@@ -266,7 +272,12 @@ final class EventChecks {
                     broken(log, from, "missed " + missed + " before " + number + ", expected from " + first);
                     return;
                 }
-                if (next == -1 && !log.fromKept && number - missed <= knownBefore(from, begin)) {
+                if (next == -1
+                        && number - missed
+                                <= knownBefore(
+                                        from,
+                                        begin,
+                                        log.fromKept ? keep.multipliedBy(2).plus(CONNECTED) : CONNECTED)) {
                     broken(log, from, "missed " + missed + " before " + number + ", which were sent long before");
                     return;
                 }
@@ -291,11 +302,11 @@ final class EventChecks {
         }
     }
 
-    /** The last event that all members must have known at this time. */
-    private int knownBefore(Opening from, Duration time) {
+    /** The last event that had this age at this time, without a fault since it was sent. */
+    private int knownBefore(Opening from, Duration time, Duration age) {
         int known = 0;
         for (Sent sent : from.sent) {
-            boolean isOld = sent.at().plus(CONNECTED).compareTo(time) <= 0;
+            boolean isOld = sent.at().plus(age).compareTo(time) <= 0;
             if (!isOld || !isWell(sent.at(), time)) {
                 return known;
             }

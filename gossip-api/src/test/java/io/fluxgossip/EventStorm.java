@@ -5,6 +5,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
+import reactor.util.retry.Retry;
 
 /**
  * One random run of an event topic over the public API: nodes send events, subscribe, crash, leave and start again,
@@ -173,6 +175,11 @@ public final class EventStorm implements LongConsumer {
             topics.put(name, topic);
             checks.opened(topic);
             subscribe(name);
+            for (int moments = random.nextInt(3); moments > 0 && topics.size() == NAMES.size(); moments--) {
+                publish(NAMES.get(random.nextInt(NAMES.size())), random.nextInt(1, 10));
+                cluster.advance(Duration.ofMillis(random.nextInt(1, 100)));
+                subscribe(name);
+            }
         }
 
         private void publish(String name, int count) {
@@ -185,7 +192,7 @@ public final class EventStorm implements LongConsumer {
                     publishAll(topic, count);
                 } else {
                     for (int i = 0; i < count; i++) {
-                        publish(topic, isForSome ? Set.of("n1", "n3") : null);
+                        publish(name, topic, isForSome ? Set.of("n1", "n3") : null);
                     }
                 }
             }
@@ -202,11 +209,18 @@ public final class EventStorm implements LongConsumer {
                                     .forEach(number -> checks.sent(topic, number, null)));
         }
 
-        private void publish(EventTopic<String> topic, @Nullable Set<String> recipients) {
+        private void publish(String name, EventTopic<String> topic, @Nullable Set<String> recipients) {
             int number = sent++;
+            boolean isWellKnown = name.equals("n1")
+                    || cluster.node(name).currentMembers().stream()
+                            .anyMatch(member -> member.name().equals("n1"));
             To to = recipients == null ? To.all() : To.members("n1", "n3");
             topic.publish(EventChecks.payload(number), to)
-                    .subscribe(version -> checks.sent(topic, number, recipients), checks::refused);
+                    .subscribe(version -> checks.sent(topic, number, recipients), failure -> {
+                        if (recipients == null || !(failure instanceof IllegalArgumentException) || isWellKnown) {
+                            checks.refused(failure);
+                        }
+                    });
         }
 
         private void subscribe(String name) {
@@ -222,10 +236,26 @@ public final class EventStorm implements LongConsumer {
                     Slow subscriber = new Slow(log);
                     slow.add(subscriber);
                     events.subscribe(subscriber);
+                } else if (!fromKept && random.nextBoolean()) {
+                    counter.accept("resume");
+                    resume(topic(name), log);
                 } else {
                     events.subscribe(log);
                 }
             }
+        }
+
+        /** Subscribes with a handler that fails now and then. */
+        private void resume(EventTopic<String> topic, EventChecks.Log log) {
+            topic.resumable()
+                    .doOnNext(log)
+                    .handle((event, sink) -> {
+                        if (random.nextInt(100) == 0) {
+                            sink.error(new IOException("the handler failed"));
+                        }
+                    })
+                    .retryWhen(Retry.indefinitely().filter(IOException.class::isInstance))
+                    .subscribe(null, checks::refused);
         }
 
         /** Requests one event after the other, with pauses, until the end of the storm. */

@@ -16,7 +16,18 @@ class EventStormTest {
 
     /** What a storm can do: each has to occur in a build. */
     private static final String[] ACTS = {
-        "publish", "events", "replay", "partition", "loss", "pause", "clock", "crash", "leave", "reopen", "switch"
+        "publish",
+        "events",
+        "replay",
+        "resume",
+        "partition",
+        "loss",
+        "pause",
+        "clock",
+        "crash",
+        "leave",
+        "reopen",
+        "switch"
     };
 
     @Test

@@ -136,4 +136,20 @@ class ForgettingTest {
                     .isLessThan(ofSeconds(1));
         }
     }
+
+    @Test
+    void aValueDoesNotRememberAllNodesThatHaveWrittenIt() {
+        MergingSpec<SiblingsTopic<String, String>> small =
+                TopicSpec.siblings("carts", Codec.utf8(), Codec.utf8()).maxEntryBytes(200);
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, this::withNewName)) {
+            cluster.topics(small);
+            for (int i = 0; i < 24; i++) {
+                SiblingsTopic<String, String> carts =
+                        replace(cluster, "n" + (1 + i % 2)).topic(small);
+                await(cluster, carts.ready().then(carts.put("k", "v" + i)));
+                cluster.advance(ofMinutes(21));
+                assertThat(carts.get("k")).containsExactly("v" + i);
+            }
+        }
+    }
 }

@@ -7,6 +7,9 @@ import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.node.Engine;
 import io.fluxgossip.node.journal.JournalContents;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -88,5 +91,18 @@ class OverloadTest {
                         && String.valueOf(failure.getMessage()).contains("putAll"))
                 .expectComplete()
                 .verify(LIMIT);
+    }
+
+    @Test
+    void putAllIsNotRefusedWhenNoCallHasRoom() {
+        CompletableFuture<?> accepted = Objects.requireNonNull(Mono.fromSupplier(() -> {
+                    assertThat(write(new CountDownLatch(MANY))).isNotNull();
+                    return topic.putAll(Map.of("accepted", "v")).toFuture();
+                })
+                .subscribeOn(Schedulers.parallel())
+                .block(LIMIT));
+        free.countDown();
+        assertThat(accepted).succeedsWithin(LIMIT);
+        assertThat(topic.get("accepted")).isEqualTo("v");
     }
 }

@@ -62,7 +62,7 @@ public final class WriteRefusedException extends GossipException {
                         + " bytes (maxBytes), and each is kept for a while (keep)",
                 "the event was not sent: topic '" + topic + "' has been full for " + waited.toSeconds()
                         + " s. Its events take nearly " + limit
-                        + " bytes, the limit (maxBytes), until they expire (keep)");
+                        + " bytes, the limit (maxBytes), or their part of the heapBudget, until they expire (keep)");
     }
 
     /** The topics of the node have used up their heap budget, whatever the limit of the topic is. */

@@ -176,6 +176,10 @@ public final class Engine {
         return members;
     }
 
+    Joining joining() {
+        return joining;
+    }
+
     HealthMonitor healthMonitor() {
         return healthMonitor;
     }

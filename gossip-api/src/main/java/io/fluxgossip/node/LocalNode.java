@@ -134,7 +134,7 @@ final class LocalNode implements GossipNode {
     public <T> EventTopic<T> topic(EventSpec<T> spec) {
         TopicSpec<byte[], T> topic = Access.parts(spec, TopicSpec.class);
         LocalEvents.checkSpeed(topic, topic.config().mode());
-        return new LocalEvents<>(engine.topics().open(topic), engine.members());
+        return new LocalEvents<>(engine.topics().open(topic), engine.members(), engine.joining());
     }
 
     @Override

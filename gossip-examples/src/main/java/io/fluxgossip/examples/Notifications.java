@@ -22,9 +22,15 @@ public final class Notifications {
     static final EventSpec<Notification> NOTIFICATIONS =
             TopicSpec.events("notifications", Codec.json(Notification.class));
 
+    /** Notifications that wait for a slow user. Beyond that the connection of this user fails. */
+    private static final int MAX_WAITING = 1_024;
+
     private final String instance;
     private final Topic<String, String> connections;
     private final EventTopic<Notification> notifications;
+
+    /** One subscription for all users, so that each event is decoded once. */
+    private final Flux<Notification> arriving;
 
     /** A text for one user. */
     record Notification(String user, String text) {}
@@ -33,18 +39,21 @@ public final class Notifications {
         this.instance = node.id().name();
         this.connections = node.topic(CONNECTIONS);
         this.notifications = node.topic(NOTIFICATIONS);
+        this.arriving = notifications.payloads().share();
     }
 
     /** Emits the notifications of a user while the user is connected to this instance. */
     Flux<String> connect(String user) {
-        Flux<String> received = notifications
-                .payloads()
-                .filter(notification -> notification.user().equals(user))
-                .map(Notification::text);
-        return Flux.usingWhen(
+        Flux<String> received = arriving.filter(
+                        notification -> notification.user().equals(user))
+                .map(Notification::text)
+                .onBackpressureBuffer(MAX_WAITING);
+        Flux<String> registered = Flux.usingWhen(
                 connections.put(user, instance, Put.owned()),
-                connected -> received,
+                connected -> Flux.never(),
                 connected -> connections.remove(user, connected).onErrorComplete());
+        // The user is registered after the subscription, so that no notification comes in between.
+        return received.materialize().mergeWith(registered.materialize()).dematerialize();
     }
 
     /** Notifies a user. Completes without a version if the user is not connected to any instance. */

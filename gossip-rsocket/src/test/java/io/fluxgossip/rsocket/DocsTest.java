@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.rsocket.bounds.Bound;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Code in the pages is code that compiles, and each meter is documented. */
@@ -84,5 +86,23 @@ class DocsTest {
                 .isEqualTo(regions("ComposingStreamsTest", "docs").stream()
                         .map(DocsTest::withoutSpacing)
                         .toList());
+    }
+
+    @Test
+    void theExamplesOfEventsAreTheCodeThatRuns() throws IOException {
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/events.md"))))
+                .map(code -> code.replaceAll("\\s", ""))
+                .isEqualTo(Stream.of("EventsPageTest", "../spring/events/EventsPageBeansTest")
+                        .flatMap(DocsTest::docsRegions)
+                        .map(code -> code.replaceAll("\\s", ""))
+                        .toList());
+    }
+
+    private static Stream<String> docsRegions(String example) {
+        try {
+            return regions(example, "docs").stream();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

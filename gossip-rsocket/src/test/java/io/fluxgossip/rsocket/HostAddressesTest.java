@@ -1,12 +1,15 @@
 package io.fluxgossip.rsocket;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -60,5 +63,20 @@ class HostAddressesTest {
         StepVerifier.create(HostAddresses.tryEach("10.0.0.3", SHARE, this::connect))
                 .expectNext(answering)
                 .verifyComplete();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Connection refused: /10.0.0.2:7400, true",
+        "finishConnect(..) failed with error(-111): Verbindungsaufbau abgelehnt, true",
+        "connection timed out after 30000 ms, false",
+        "connect(..) failed: Permission denied, false"
+    })
+    void onlyARefusalCountsAsEvidenceThatNothingListens(String text, boolean isEvidence) {
+        StepVerifier.create(
+                        HostAddresses.tryEach(List.of(refusing), SHARE, to -> Mono.error(new ConnectException(text))))
+                .expectErrorMatches(failure ->
+                        (failure instanceof ConnectException) == isEvidence && text.equals(failure.getMessage()))
+                .verify(SHARE);
     }
 }

@@ -57,7 +57,7 @@ class MixedStormTest {
     private static List<String> violations(LongStream seeds, List<Baseline> versions, Storm storm) {
         List<VersionLoader> baselines = versions.stream().map(VersionLoader::of).toList();
         try (VersionLoader today = VersionLoader.ofThisBuild()) {
-            List<String> violations = seeds.mapToObj(seed -> storm.run(seed, baselines, today))
+            List<String> violations = seeds.mapToObj(seed -> reported(seed, storm.run(seed, baselines, today)))
                     .flatMap(List::stream)
                     .toList();
             for (VersionLoader baseline : baselines) {
@@ -67,5 +67,14 @@ class MixedStormTest {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** Shows the progress of a long run, and its violations at once. */
+    private static List<String> reported(long seed, List<String> violations) {
+        violations.forEach(System.err::println);
+        if (seed % 500 == 499) {
+            System.err.println("seed " + seed + " is done");
+        }
+        return violations;
     }
 }

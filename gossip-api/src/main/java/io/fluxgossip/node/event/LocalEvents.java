@@ -10,41 +10,35 @@ import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.EventCodec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.stream.EventPosition;
+import io.fluxgossip.node.topic.EventLog;
 import io.fluxgossip.node.topic.LocalTopic;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** An open event topic. */
-public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) implements EventTopic<T>, TopicDelegate {
-
-    /** An event that is only exchanged reaches all members after this number of intervals. */
-    private static final int ROUNDS = 5;
+public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joining joining)
+        implements EventTopic<T>, TopicDelegate {
 
     /** Refuses a mode that is too slow for the time for which the topic keeps events. */
     public static void checkSpeed(TopicSpec<?, ?> topic, Mode mode) {
-        Lease lease = Access.parts(topic, SpecParts.class).lease();
-        Duration keep =
-                Duration.ofMillis(Objects.requireNonNull(lease, "events expire").ttlMillis());
-        Duration needed = mode.pushes()
-                ? mode.interval().plus(mode.window())
-                : mode.interval().multipliedBy(ROUNDS);
-        if (needed.compareTo(keep) > 0) {
-            throw new IllegalArgumentException("mode " + mode + " needs up to " + needed + " to reach all members, and"
-                    + " topic '" + topic.name() + "' keeps events for " + keep + " (EventSpec.keep)");
-        }
+        SpecParts<?, ?> parts = Access.parts(topic, SpecParts.class);
+        EventLog.whyTooSlow(topic.name(), parts, mode).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
     }
 
     @Override
@@ -66,13 +60,20 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) imple
     public Mono<Version> publish(T payload, To recipients) {
         return Mono.defer(() -> {
             List<String> names = Access.parts(recipients, Recipients.class).among(members.present());
-            if (names != null && names.isEmpty()) {
+            if (names != null && names.stream().noneMatch(this::mayBeMember)) {
                 throw new IllegalArgumentException(
-                        "no member matches, so the event for topic '" + name() + "' was not sent");
+                        "no member matches (" + recipients + "), so the event for topic '" + name() + "' was not sent");
             }
             Bytes value = EventCodec.value(names == null ? List.of() : names, encode(payload));
-            return topic.events().write(List.of(value));
+            return topic.events().write(value);
         });
+    }
+
+    /** A node that is still meeting the members cannot tell that a name is wrong. */
+    private boolean mayBeMember(String name) {
+        return !joining.hasKnownAll()
+                || members.named(name) != null
+                || topic.calls().loop().id().name().equals(name);
     }
 
     @Override
@@ -83,6 +84,23 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) imple
     @Override
     public Flux<Event<T>> events() {
         return Flux.defer(() -> from(position(/* fromKept= */ false)));
+    }
+
+    @Override
+    public Flux<Event<T>> resumable() {
+        AtomicReference<@Nullable EventPosition> position = new AtomicReference<>();
+        AtomicBoolean isSubscribed = new AtomicBoolean();
+        return Flux.using(
+                () -> {
+                    if (isSubscribed.getAndSet(true)) {
+                        throw new IllegalStateException("a resumable stream of topic '" + name()
+                                + "' has one subscriber at a time; call resumable() for each");
+                    }
+                    return Objects.requireNonNull(
+                            position.updateAndGet(known -> known == null ? position(/* fromKept= */ false) : known));
+                },
+                this::from,
+                last -> isSubscribed.set(false));
     }
 
     private EventPosition position(boolean fromKept) {
@@ -98,6 +116,8 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members) imple
         return events().handle((event, sink) -> {
             if (event instanceof Event.Received<T> received) {
                 sink.next(received.payload());
+            } else if (event instanceof Event.Missed<T> missed) {
+                topic.events().warnOf(missed);
             }
         });
     }

@@ -88,6 +88,11 @@ public final class Joining {
         return joined;
     }
 
+    /** From any thread: whether this node has joined, and has known as many members as its peers at least once. */
+    public boolean hasKnownAll() {
+        return knewAll;
+    }
+
     /** Whether evidence says that no other member is there. Judged only while none is known to be there. */
     boolean isFirst() {
         return first;

@@ -3,6 +3,7 @@ package io.fluxgossip.node.join;
 import io.fluxgossip.Health;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -69,11 +70,13 @@ public final class ReadyGate {
             if (!open && loop.timers() instanceof SteppedTime time && time.isStanding()) {
                 time.runUntil(() -> open || loop.isClosed(), MAX_WAIT);
             }
-            return open
-                    ? write
-                    : whenOpen()
-                            .timeout(MAX_WAIT, Mono.error(this::notReady), loop.timers())
-                            .then(write);
+            if (open) {
+                return write;
+            }
+            Mono<Void> ready = whenOpen().timeout(MAX_WAIT, Mono.error(this::notReady), loop.timers());
+            return loop.parkedCalls()
+                    .during(ready, WaitingCalls.placesFor(0), () -> false, topic)
+                    .then(write);
         });
     }
 

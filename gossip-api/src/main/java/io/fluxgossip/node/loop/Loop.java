@@ -37,6 +37,7 @@ public final class Loop {
     private final SerialLoop loop;
     private final Runnable before;
     private final WaitingCalls waitingCalls = new WaitingCalls();
+    private final WaitingCalls parkedCalls = new WaitingCalls();
 
     /** Gone with the node, and with it whatever it was to do later. */
     private final Scheduler.Worker timer;
@@ -90,6 +91,11 @@ public final class Loop {
     /** The scheduler on which subscribers are called. */
     public Scheduler delivery() {
         return delivery;
+    }
+
+    /** Bounds the calls that wait for seconds: events without room, and writes to a topic that is not ready. */
+    public WaitingCalls parkedCalls() {
+        return parkedCalls;
     }
 
     public boolean isClosed() {

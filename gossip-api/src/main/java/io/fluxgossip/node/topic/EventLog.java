@@ -1,11 +1,18 @@
 package io.fluxgossip.node.topic;
 
+import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Lease;
+import io.fluxgossip.model.Limits;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.ThrottledLog;
+import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.stream.EventFeed;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -18,12 +25,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * The events of an open {@link EventTopic}: numbers and writes those of this node, and passes all to subscribers.
@@ -31,12 +41,24 @@ import reactor.core.publisher.Sinks;
  */
 public final class EventLog {
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    /** Added to {@link #MAX_WAIT}, so that a burst outwaits its own first events with the default {@code keep}. */
+    private static final long GRACE_MILLIS = 200;
+
+    /** Time between two checks whether other topics have freed room. */
+    private static final long REVIEW_MILLIS = 1_000;
+
+    /** An event that is only exchanged reaches all members after this number of intervals. */
+    private static final int ROUNDS = 5;
 
     private final TopicCalls calls;
     private final EntryCodec<?, ?> codec;
     private final Replica replica;
-    private final long maxBytes;
+    private final Limits limits;
+    private final ThrottledLog losses;
     private final EventFeed feed;
     private final long createdMillis;
 
@@ -45,13 +67,15 @@ public final class EventLog {
     private @Nullable Senders senders;
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private boolean writing;
+    private boolean isReviewArmed;
 
-    EventLog(TopicCalls calls, EntryCodec<?, ?> codec, Replica replica, long maxBytes) {
+    EventLog(TopicCalls calls, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
         Loop loop = calls.loop();
         this.calls = calls;
         this.codec = codec;
         this.replica = replica;
-        this.maxBytes = maxBytes;
+        this.limits = limits;
+        this.losses = new ThrottledLog(loop::now, line -> LOG.warn("{}", line));
         this.createdMillis = loop.now();
         this.feed = new EventFeed(replica, loop.timers(), loop.delivery());
     }
@@ -60,9 +84,13 @@ public final class EventLog {
     private static final class Batch {
         private final Queue<Bytes> left;
         private final Sinks.One<Version> written = Sinks.one();
+        private final int places;
+        private final long untilMillis;
         private volatile boolean isOver;
 
-        Batch(List<Bytes> values) {
+        Batch(List<Bytes> values, int places, long untilMillis) {
+            this.places = places;
+            this.untilMillis = untilMillis;
             this.left = new ArrayDeque<>(values);
         }
 
@@ -77,29 +105,52 @@ public final class EventLog {
         }
     }
 
+    /** Explains why a mode is too slow for the time for which a topic keeps events; empty if it is not. */
+    public static Optional<String> whyTooSlow(String topic, SpecParts<?, ?> spec, Mode mode) {
+        Duration keep = Duration.ofMillis(
+                Objects.requireNonNull(spec.lease(), "events expire").ttlMillis());
+        Duration needed = mode.pushes()
+                ? mode.interval().plus(mode.window())
+                : mode.interval().multipliedBy(ROUNDS);
+        return needed.compareTo(keep) <= 0
+                ? Optional.empty()
+                : Optional.of("mode " + mode + " needs up to " + needed + " to reach all members, and topic '" + topic
+                        + "' keeps events for " + keep + " (EventSpec.keep)");
+    }
+
+    /** From any thread: logs a loss that the subscriber's stream cannot show. */
+    public void warnOf(Event.Missed<?> missed) {
+        losses.write("a subscriber of payloads() has missed " + missed.count() + " events of " + missed.sender()
+                + " in topic '" + codec.topic() + "'; events() reports such losses");
+    }
+
     public EventFeed feed() {
         return feed;
     }
 
-    /**
-     * Writes events in their order.
-     *
-     * @param values 1 or more
-     * @return emits the version of the last one
-     */
-    public Mono<Version> write(List<Bytes> values) {
-        Loop loop = calls.loop();
+    /** Writes one event. It is refused if there is no room, and too many wait for room already. */
+    public Mono<Version> write(Bytes value) {
+        return write(List.of(value), WaitingCalls.placesFor(value.size()));
+    }
+
+    /** Writes events in their order, and emits the version of the last one. */
+    private Mono<Version> write(List<Bytes> values, int places) {
         return calls.observe(
                 "gossip.publish",
-                calls.call(() -> {
-                            Batch batch = new Batch(values);
-                            if (!waiting.isEmpty() || !goOn(batch)) {
-                                waiting.add(batch);
-                                loop.later(() -> loop.submit(() -> giveUp(batch)), MAX_WAIT.toMillis());
-                            }
-                            return batch;
-                        })
-                        .flatMap(this::whenWritten));
+                calls.call(() -> begin(values, places), places).flatMap(this::whenWritten));
+    }
+
+    private Batch begin(List<Bytes> values, int places) {
+        Loop loop = calls.loop();
+        Batch batch = new Batch(values, places, loop.now() + MAX_WAIT.toMillis() + GRACE_MILLIS);
+        if (!waiting.isEmpty() || !goOn(batch)) {
+            if (!loop.parkedCalls().enter(places, /* mayBlock= */ false)) {
+                throw WaitingCalls.refusal("topic '" + codec.topic() + "', which is full of events (maxBytes, keep),");
+            }
+            waiting.add(batch);
+            armReview();
+        }
+        return batch;
     }
 
     /**
@@ -108,18 +159,19 @@ public final class EventLog {
      * @param encoder creates the value of an event
      */
     public <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
-        return Mono.create(sink -> payloads.subscribe(new Writes<T, Bytes>(encoder, this::write, sink)));
+        return Mono.create(sink -> payloads.subscribe(
+                new Writes<T, Bytes>(encoder, batch -> write(batch, 0), limits.maxEntryBytes(), sink)));
     }
 
     private Mono<Version> whenWritten(Batch batch) {
         Loop loop = calls.loop();
         if (!batch.isOver && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-            time.runUntil(() -> batch.isOver, MAX_WAIT);
+            time.runUntil(() -> batch.isOver, MAX_WAIT.plusMillis(GRACE_MILLIS));
         }
         Mono<Version> written = batch.written.asMono();
         return batch.isOver
                 ? written
-                : written.publishOn(loop.delivery()).doOnCancel(() -> loop.run(() -> waiting.remove(batch)));
+                : written.publishOn(loop.delivery()).doOnCancel(() -> loop.run(() -> remove(batch)));
     }
 
     /** Writes as many as there is room for; returns whether none is left. */
@@ -147,10 +199,32 @@ public final class EventLog {
         return batch.isOver;
     }
 
-    private void giveUp(Batch batch) {
+    private void remove(Batch batch) {
         if (waiting.remove(batch)) {
-            batch.fail(WriteRefusedException.noRoomForEvent(codec.topic(), maxBytes, MAX_WAIT));
+            calls.loop().parkedCalls().leave(batch.places);
         }
+    }
+
+    private void armReview() {
+        Loop loop = calls.loop();
+        if (!isReviewArmed && !waiting.isEmpty()) {
+            isReviewArmed = true;
+            loop.later(
+                    () -> loop.submit(this::review),
+                    Math.min(REVIEW_MILLIS, waiting.getFirst().untilMillis - loop.now()));
+        }
+    }
+
+    private void review() {
+        isReviewArmed = false;
+        writeWaiting();
+        while (!waiting.isEmpty()
+                && waiting.getFirst().untilMillis <= calls.loop().now()) {
+            Batch late = waiting.getFirst();
+            remove(late);
+            late.fail(WriteRefusedException.noRoomForEvent(codec.topic(), limits.maxBytes(), MAX_WAIT));
+        }
+        armReview();
     }
 
     // Within the loop
@@ -169,9 +243,22 @@ public final class EventLog {
     /** Events have arrived or expired. */
     void changed() {
         feed.changed();
+        writeWaiting();
+    }
+
+    private void writeWaiting() {
         while (!writing && !waiting.isEmpty() && goOn(waiting.getFirst())) {
-            waiting.removeFirst();
+            remove(waiting.getFirst());
         }
+    }
+
+    /** The mode was switched, perhaps by a member that keeps events for longer than this one. */
+    void switched(Mode mode) {
+        whyTooSlow(codec.topic(), codec.parts(), mode)
+                .ifPresent(reason -> LOG.warn(
+                        "{}: members may miss its events after a switch of the cluster: {}",
+                        calls.loop().id().name(),
+                        reason));
     }
 
     /** Subscribers receive what is there, and complete. */
@@ -191,7 +278,7 @@ public final class EventLog {
     /** Events that wait for room are not sent any more. */
     void close(Throwable reason) {
         List<Batch> left = new ArrayList<>(waiting);
-        waiting.clear();
+        left.forEach(this::remove);
         left.forEach(batch -> batch.fail(reason));
     }
 }

@@ -105,10 +105,11 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.codec = new EntryCodec<>(spec, loop::now);
         this.cells = merged == null ? null : new MergedCells<>(loop, calls, codec, merged, this::mode);
         this.events = replica.holdsEvents()
-                ? new EventLog(calls, codec, replica, spec.config().limits().maxBytes())
+                ? new EventLog(calls, codec, replica, spec.config().limits())
                 : null;
         this.store = merged == null ? replica : merged.store();
-        this.writes = new TopicWrites<>(calls, codec, replica, lifecycle.gate());
+        this.writes = new TopicWrites<>(
+                calls, codec, replica, lifecycle.gate(), spec.config().limits().maxEntryBytes());
         this.mode = spec.config().mode();
         this.streams = new ChangeStreams<>(store, codec, merged != null, loop);
         this.whole =
@@ -386,6 +387,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                     name(),
                     to,
                     spec.config().mode());
+        }
+        if (events != null) {
+            events.switched(to);
         }
         mode = to;
         switches.changed();

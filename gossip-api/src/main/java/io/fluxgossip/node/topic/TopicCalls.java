@@ -35,6 +35,8 @@ public final class TopicCalls {
     private final @Nullable Supplier<Mono<Void>> kept;
 
     private final RefusalLog refusals;
+
+    /** Bounds the writes that wait for the disk. */
     private final WaitingCalls unfinished = new WaitingCalls();
 
     private volatile boolean closed;
@@ -134,20 +136,9 @@ public final class TopicCalls {
 
     private <T> Mono<T> whenKept(Mono<T> write, int places) {
         Supplier<Mono<Void>> disk = kept;
-        return disk == null ? write : bounded(write.delayUntil(written -> disk.get()), places);
-    }
-
-    /** Counts a call from its subscription to its end, so that a slow disk does not let calls pile up. */
-    private <T> Mono<T> bounded(Mono<T> call, int places) {
-        return Mono.using(
-                () -> {
-                    if (!unfinished.enter(places, loop.mayBlock())) {
-                        throw WaitingCalls.refusal("topic '" + topic + "'");
-                    }
-                    return places;
-                },
-                taken -> call,
-                unfinished::leave);
+        return disk == null
+                ? write
+                : unfinished.during(write.delayUntil(written -> disk.get()), places, loop::mayBlock, topic);
     }
 
     /** Emits the mode before. */

@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** The write methods of one topic. Codecs and functions of the application run outside of the loop. */
-record TopicWrites<K, V>(TopicCalls calls, EntryCodec<K, V> codec, Store store, ReadyGate gate) {
+record TopicWrites<K, V>(TopicCalls calls, EntryCodec<K, V> codec, Store store, ReadyGate gate, int maxEntryBytes) {
 
     /** Number of times that another write may come between reading and writing a key. */
     private static final int MAX_TRIES = 10_000;
@@ -71,7 +71,8 @@ record TopicWrites<K, V>(TopicCalls calls, EntryCodec<K, V> codec, Store store, 
     }
 
     private <T> Mono<Void> writeAll(Publisher<? extends T> elements, Function<T, PendingWrite> encoder) {
-        return Mono.create(sink -> elements.subscribe(new Writes<T, PendingWrite>(encoder, calls::write, sink)));
+        return Mono.create(
+                sink -> elements.subscribe(new Writes<T, PendingWrite>(encoder, calls::write, maxEntryBytes, sink)));
     }
 
     /** See {@link Topic#mirror}. */

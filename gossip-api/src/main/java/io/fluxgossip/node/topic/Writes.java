@@ -26,8 +26,11 @@ final class Writes<T, W> implements CoreSubscriber<T> {
     /** Entries that are asked for at once, and are written at once at most. */
     private static final int BATCH = Queues.SMALL_BUFFER_SIZE;
 
-    /** So many were written when more is asked for: the publisher need not wait. */
-    private static final int REPLENISH = BATCH * 3 / 4;
+    /** Entries that are requested take this many bytes at most, even if each has the largest size. */
+    private static final long MAX_REQUESTED_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+    /** Entries that are requested at once. More are requested when three quarters of them are written. */
+    private final int window;
 
     private final Function<T, W> encoder;
     private final Function<List<W>, ? extends Mono<?>> writer;
@@ -52,7 +55,12 @@ final class Writes<T, W> implements CoreSubscriber<T> {
      * @param encoder creates the write for one element
      * @param writer writes several at once; completes when they are written
      */
-    Writes(Function<T, W> encoder, Function<List<W>, ? extends Mono<?>> writer, MonoSink<Void> sink) {
+    Writes(
+            Function<T, W> encoder,
+            Function<List<W>, ? extends Mono<?>> writer,
+            int maxEntryBytes,
+            MonoSink<Void> sink) {
+        this.window = (int) Math.max(1, Math.min(BATCH, MAX_REQUESTED_BYTES / maxEntryBytes));
         this.encoder = encoder;
         this.writer = writer;
         this.sink = sink;
@@ -68,7 +76,7 @@ final class Writes<T, W> implements CoreSubscriber<T> {
         if (Operators.validate(publisher, subscription)) {
             publisher = subscription;
             sink.onCancel(this::cancel);
-            written = BATCH;
+            written = window;
             wake();
         }
     }
@@ -137,7 +145,7 @@ final class Writes<T, W> implements CoreSubscriber<T> {
                 write(batch);
             } else if (last) {
                 end(failure);
-            } else if (written >= REPLENISH) {
+            } else if (written >= window - window / 4) {
                 int more = written;
                 written = 0;
                 publisher().request(more);

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.event;
 
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,5 +73,12 @@ public final class EventKey {
         } catch (IllegalArgumentException noSender) {
             return false;
         }
+    }
+
+    /** Whether an entry has a lifetime, and a key that names its own writer as a sender. No key of state does. */
+    public static boolean isEvent(Entry entry) {
+        return entry.ttlMillis() > 0
+                && isValid(entry.key())
+                && senderOf(prefixOf(entry.key())).life().equals(entry.origin().life());
     }
 }

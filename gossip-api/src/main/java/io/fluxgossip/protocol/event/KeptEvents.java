@@ -30,7 +30,7 @@ import java.util.TreeMap;
 public final class KeptEvents {
 
     /** Events whose time ends within the same period end together. */
-    private static final long STEP_MILLIS = 50;
+    static final long STEP_MILLIS = 50;
 
     /** Of more that end at one time the rest ends a moment later: other work comes in between. */
     private static final int SLICE = 1_024;
@@ -101,7 +101,7 @@ public final class KeptEvents {
                     entry.origin().life(),
                     "from " + entry.origin() + " in event topic '" + topic.name()
                             + "': an entry that is no event was removed; that node may have opened the topic as another"
-                            + " kind"));
+                            + " kind than TopicSpec.events"));
         } else if (!entry.isTombstone()) {
             received.add(entry);
             schedule(entry, lease.endMillis());

@@ -172,21 +172,34 @@ public final class Senders {
     /**
      * A topic that is not ready receives old and new events alike, and their age decides who receives them. The
      * remaining lifetime shows the age without comparing clocks. The time on the network is missing from it, so an
-     * event never seems older than it is.
+     * event never seems older than it is. Of an event that has ended, only the timestamp is left.
      */
     private void noteAge(Sender sender, long number, Entry event) {
         Lease lease = Objects.requireNonNull(event.lease(), "events expire");
-        // In a full topic, events that are gone may have been dropped for room instead of having expired.
-        long ageOfGone = replica.isHalfFull() ? 0 : lease.ttlMillis();
         if (event.isTombstone()) {
-            long byClocks = context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS;
-            noteAge(sender, number, Math.max(ageOfGone, byClocks));
+            noteAge(sender, number, context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS);
         } else {
             if (number > sender.settled() + 1) {
-                noteAge(sender, number - 1, ageOfGone);
+                noteAge(sender, number - 1, replica.isHalfFull() ? ageOfOldest() : lease.ttlMillis());
             }
-            noteAge(sender, number, lease.ttlMillis() - (lease.endMillis() - context.leaseMillis()));
+            noteAge(sender, number, ageOf(lease));
         }
+    }
+
+    private long ageOf(Lease lease) {
+        return lease.ttlMillis() - (lease.endMillis() - context.leaseMillis());
+    }
+
+    /**
+     * A full topic may have dropped events before they expired. It drops the oldest first, so they are about as old.
+     */
+    private long ageOfOldest() {
+        long oldest = 0;
+        for (Entry held : replica.liveEntries()) {
+            Lease lease = held.lease();
+            oldest = lease == null ? oldest : Math.max(oldest, ageOf(lease) - KeptEvents.STEP_MILLIS);
+        }
+        return oldest;
     }
 
     private void noteAge(Sender sender, long number, long ageMillis) {

@@ -67,7 +67,7 @@ public final class RunApplier {
         List<Update> updates = new ArrayList<>(delta.entryCount());
         @Nullable NodeId from = connected ? peer : null;
         for (Run told : delta.heldAt(context.leaseMillis()).runs()) {
-            Run run = told.hasLeases() && topic.isGone(told.origin()) ? told.orphaned() : told;
+            Run run = told.hasLeases() ? topic.withLeasesChecked(told) : told;
             long upTo = claim == Claim.HOLDS_ALL_BEFORE ? run.upTo() : 0;
             Outcome outcome = topic.replica().apply(run, context.latest(), updates);
             if (!outcome.isNews()) {

@@ -221,7 +221,10 @@ public final class MergedTopic {
     }
 
     private PendingWrite replace(Slot slot, Bytes value) {
-        return cell(slot, store.registerOf(slot).replace(writers.next(writers.own()), value, writers::isForgotten));
+        return cell(
+                slot,
+                store.registerOf(slot)
+                        .replace(writers.next(writers.own()), value, writers::isForgotten, writers::isOld));
     }
 
     private @Nullable PendingWrite remove(Slot slot) {
@@ -229,7 +232,7 @@ public final class MergedTopic {
         if (!register.isShown()) {
             return null;
         }
-        Bytes removal = register.replace(writers.next(writers.own()), null, writers::isForgotten);
+        Bytes removal = register.replace(writers.next(writers.own()), null, writers::isForgotten, writers::isOld);
         return new PendingWrite(
                 slot.cellOf(writers.own()), removal, removal == null ? null : merging.leaseOfRemoval(), null);
     }

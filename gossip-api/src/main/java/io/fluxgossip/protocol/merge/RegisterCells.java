@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class RegisterCells implements Cells {
 
     static final RegisterCells NONE = new RegisterCells(List.of());
+
+    /**
+     * A larger context of an old cell is not passed on. Nodes that write only soon after their start have missed no
+     * writer for long enough, and would add to a context for ever.
+     */
+    private static final int MAX_INHERITED = 16;
 
     private final List<Sibling> cells;
 
@@ -106,14 +113,16 @@ final class RegisterCells implements Cells {
      *
      * @param value null to remove them
      * @param isForgotten whether no cell of such a writer can come any more: its writes are left out of the context
+     * @param isOld whether a cell was written so long ago that all that it has replaced is held here, or deleted
      * @return null if nothing has to be said for that
      */
     @Nullable
-    Bytes replace(Dot write, @Nullable Bytes value, LongPredicate isForgotten) {
+    Bytes replace(Dot write, @Nullable Bytes value, LongPredicate isForgotten, Predicate<Entry> isOld) {
         Map<Long, Long> seen = new TreeMap<>();
         for (Sibling cell : cells) {
+            boolean isShed = cell.context.size() > MAX_INHERITED && isOld.test(cell.entry);
             cell.context.stream()
-                    .filter(dot -> !isForgotten.test(dot.writer()))
+                    .filter(dot -> !isShed && !isForgotten.test(dot.writer()))
                     .forEach(dot -> seen.merge(dot.writer(), dot.number(), Math::max));
             seen.merge(cell.dot.writer(), cell.dot.number(), Math::max);
         }

@@ -165,6 +165,11 @@ final class Writers {
         return isGoneFor(writer, forgottenMillis());
     }
 
+    /** Whether a cell is older than twice the time for which writers are waited for, and no member is away. */
+    boolean isOld(Entry cell) {
+        return away == 0 && nowMillis - cell.writtenMillis() >= SETTLED * forgottenMillis();
+    }
+
     long nowMillis() {
         return nowMillis;
     }

@@ -16,14 +16,17 @@ import io.fluxgossip.model.Rights.Access;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.event.EventKey;
 import io.fluxgossip.protocol.event.KeptEvents;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
@@ -190,6 +193,18 @@ public final class OpenTopic {
     /** Whether the node behind an origin is taken to be gone: what it owned counts no more. */
     public boolean isGone(NodeId origin) {
         return !peers.isPresent(origin);
+    }
+
+    /** Hides the values of an owner that is gone, and leaves out events if this node has opened the topic as state. */
+    public Run withLeasesChecked(Run run) {
+        if (!replica.holdsEvents() && run.entries().stream().anyMatch(EventKey::isEvent)) {
+            context.add(new Effect.Refused(
+                    run.origin().life(),
+                    "events of " + run.origin() + " in topic '" + name()
+                            + "': that node has opened it with TopicSpec.events, and this one as state"));
+            return new Run(run.origin(), run.after(), run.upTo(), List.of());
+        }
+        return isGone(run.origin()) ? run.orphaned() : run;
     }
 
     private void closeToStrangers(List<NodeId> members) {

@@ -3,12 +3,14 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +29,12 @@ class StoreTest {
     }
 
     private int run(String input, String... arguments) {
+        return run(input.getBytes(StandardCharsets.UTF_8), arguments);
+    }
+
+    private int run(byte[] input, String... arguments) {
         InputStream before = System.in;
-        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        System.setIn(new ByteArrayInputStream(input));
         try {
             return Main.commandLine()
                     .setOut(new PrintWriter(out, true))
@@ -115,5 +121,32 @@ class StoreTest {
                 .isEqualTo(2);
         assertThat(err.toString()).contains("line 1 is none that --dump has written", "<name of the node>.mv");
         assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aLineThatIsNotUtf8IsNamed() {
+        byte[] latin = "\n{\"topic\":\"t\",\"key\":\"Müller\",\"value\":\"v\"}".getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(run(latin, "store", file.toString(), "--restore")).isEqualTo(2);
+        assertThat(err.toString()).contains("line 2 is not valid UTF-8");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void aDumpIsUtf8WithoutALocale() throws IOException {
+        assertThat(run("{\"topic\":\"t\",\"key\":\"東京\",\"value\":\"5 €\"}", "store", file.toString(), "--restore"))
+                .isZero();
+        ProcessBuilder dump = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "store",
+                file.toString(),
+                "--dump");
+        dump.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.startsWith("LANG"));
+        assertThat(dump.start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("東京", "5 €");
     }
 }

@@ -1,0 +1,42 @@
+package io.fluxgossip.node.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A loop that never runs empty still does its follow-up work, and lets its caller go. */
+class SerialLoopTest {
+
+    @Test
+    void aCallerRunsOneTurnOfTheTasksOfOthers() {
+        List<Runnable> relief = new ArrayList<>();
+        AtomicInteger tasks = new AtomicInteger();
+        List<Integer> followUps = new ArrayList<>();
+        SerialLoop loop = new SerialLoop(() -> followUps.add(tasks.get()), relief::add, 10);
+        loop.run(() -> {
+            tasks.incrementAndGet();
+            CompletableFuture.runAsync(
+                            () -> IntStream.range(1, 35).forEach(i -> loop.run(tasks::incrementAndGet)),
+                            task -> new Thread(task).start())
+                    .join();
+        });
+        assertThat(tasks).hasValue(10);
+        relief.forEach(Runnable::run);
+        assertThat(followUps).containsExactly(10, 20, 30, 35);
+    }
+
+    @Test
+    void aSingleThreadKeepsItsOwnTasks() {
+        List<Runnable> relief = new ArrayList<>();
+        AtomicInteger tasks = new AtomicInteger();
+        SerialLoop loop = new SerialLoop(() -> {}, relief::add, 10);
+        loop.run(() -> IntStream.range(0, 35).forEach(i -> loop.run(tasks::incrementAndGet)));
+        assertThat(tasks).hasValue(35);
+        assertThat(relief).isEmpty();
+    }
+}

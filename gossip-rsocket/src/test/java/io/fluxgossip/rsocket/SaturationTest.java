@@ -1,0 +1,104 @@
+package io.fluxgossip.rsocket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Three processes with 256 MB of heap get more writes than they can take for a minute; then one is killed. */
+@Tag("long")
+class SaturationTest {
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    /** Twice the interval of {@code durable()}, as docs/durability.md allows, and a stall of the machine. */
+    private static final long MAX_LOST_MILLIS = 2_500;
+
+    private final List<Process> processes = new ArrayList<>();
+
+    /** When each line was printed; it begins with the name of its process. */
+    private final Map<String, Long> lines = new ConcurrentHashMap<>();
+
+    @AfterEach
+    void kill() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    private static long now() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    private void start(String name, Path directory) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SaturatedNode.class.getName(),
+                name,
+                directory.toString()));
+        command.addAll(after("a address ").keySet());
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        processes.add(process);
+        Flux.fromStream(process.inputReader().lines())
+                .subscribeOn(Schedulers.boundedElastic())
+                .onErrorComplete(UncheckedIOException.class)
+                .subscribe(line -> lines.putIfAbsent(name + " " + line, now()));
+        Cluster.await(name + " listens", () -> !after(name + " address ").isEmpty());
+    }
+
+    private Map<String, Long> after(String prefix) {
+        return lines.entrySet().stream()
+                .filter(line -> line.getKey().startsWith(prefix))
+                .collect(Collectors.toMap(line -> line.getKey().substring(prefix.length()), Map.Entry::getValue));
+    }
+
+    @Test
+    void aQuietTopicIsStoredAndReplicatedAndNoMemberFails(@TempDir Path directory) throws IOException {
+        for (String name : NAMES) {
+            start(name, directory);
+        }
+        Mono.delay(Duration.ofMinutes(1)).block(Duration.ofMinutes(2));
+        assertThat(lines.keySet()).noneMatch(line -> line.contains("OutOfMemoryError") || line.matches(". failed ."));
+        assertThat(processes).allMatch(Process::isAlive);
+        long killed = now();
+        Map<String, Long> written = after("c written ");
+        processes.get(2).destroyForcibly().onExit().join();
+        Cluster.await("c has failed", () -> lines.containsKey("a failed c") && lines.containsKey("b failed c"));
+        assertThat(lines).doesNotContainKeys("a failed b", "b failed a");
+        kill();
+        long slowest = written.entrySet().stream()
+                .mapToLong(write -> lines.getOrDefault("a seen " + write.getKey(), killed) - write.getValue())
+                .max()
+                .orElseThrow();
+        try (GossipNode again = SaturatedNode.start("c", directory)) {
+            Set<String> stored = again.topic(SaturatedNode.QUIET).keys();
+            long oldestLost = written.entrySet().stream()
+                    .filter(write -> !stored.contains(write.getKey()))
+                    .mapToLong(write -> killed - write.getValue())
+                    .max()
+                    .orElse(0);
+            System.err.println(written.size() + " quiet writes; slowest replication " + slowest
+                    + " ms; oldest lost write " + oldestLost + " ms");
+            assertThat(written).hasSizeGreaterThan(60);
+            assertThat(slowest).isLessThan(20_000);
+            assertThat(oldestLost).isLessThanOrEqualTo(MAX_LOST_MILLIS);
+        }
+    }
+}
