@@ -84,6 +84,8 @@
     <forkCount>3</forkCount>
     <!-- In a run of a minute, the optimizing compiler and G1 take more time than they save. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m</test.jvm>
+    <!-- gossip-rsocket, whose tests check for leaked buffers, tracks all of them. That takes a stack trace for each access. -->
+    <test.leaks>simple</test.leaks>
     <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
@@ -93,7 +95,10 @@
     <playwright.version>1.64.0</playwright.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <lincheck.version>3.7</lincheck.version>
+    <!-- It exists only in Netty 4.2, and also serves the tests on 4.1. -->
+    <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
+    <!-- 3.7 takes the iteration over a ConcurrentHashMap for a thread that spins. -->
+    <lincheck.version>3.4</lincheck.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
 
@@ -312,6 +317,11 @@
         <version>${spring-boot.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-pkitesting</artifactId>
+        <version>${netty-pkitesting.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
@@ -538,7 +548,7 @@
               stream that Surefire speaks on, hence -PrintWarnings. A -Dgossip.seed=... given to Maven reaches the
               tests by itself.
             -->
-            <argLine>-Xmx1500m ${test.jvm} -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>-Xmx1500m ${test.jvm} -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=${test.leaks}</argLine>
           </configuration>
           <!-- Named, because TestNG (the TCK's) on the class path would make Surefire choose it over JUnit. -->
           <dependencies>
@@ -670,6 +680,16 @@
       </properties>
     </profile>
 
+    <!-- `mvn test -Pnetty41 -pl gossip-rsocket -am` runs the tests of the transport on the older line of Netty. -->
+    <profile>
+      <id>netty41</id>
+      <properties>
+        <netty.version>4.1.135.Final</netty.version>
+        <reactor.version>2024.0.18</reactor.version>
+        <enforcer.skip>true</enforcer.skip>
+        <surefire.includes>io/fluxgossip/rsocket/**/*Test.java</surefire.includes>
+      </properties>
+    </profile>
     <!-- `mvn package -Pquick` builds the jars without tests and linters. -->
     <profile>
       <id>quick</id>

@@ -30,6 +30,12 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- javac cannot choose among the overloads of Codec.json without its TypeReference, also if Jackson 2 is used. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
     <!-- For Codec.json and Codec.strictJson only. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -66,6 +72,24 @@
     <dependency>
       <groupId>io.projectreactor.tools</groupId>
       <artifactId>blockhound-junit-platform</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+      <version>${jackson2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+      <version>${jackson2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-parameter-names</artifactId>
+      <version>${jackson2.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Explores interleavings of threads. -->
@@ -158,6 +182,13 @@
   </build>
 
   <profiles>
+    <!-- .ci/run runs the long tests of this module beside those of the others. -->
+    <profile>
+      <id>without-simulations</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <!-- `mvn process-test-classes -pl gossip-api -Pmutants`: what could be changed without a fast test that fails. -->
     <profile>
       <id>mutants</id>

@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.fluxgossip.rsocket</module.name>
+    <test.leaks>paranoid</test.leaks>
   </properties>
 
   <dependencies>
@@ -59,10 +60,6 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-codec-base</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
       <artifactId>netty-codec-dns</artifactId>
     </dependency>
     <dependency>
@@ -73,6 +70,7 @@
     <!--
       All else of Netty that Reactor Netty needs stands here too: what is one step away is what a consumer's Maven takes, and
       without it Netty's parts come in the versions that Reactor Netty and RSocket were built with, which do not fit together.
+      Only artifacts that Netty 4.1 has as well are named, so that the BOM of a framework can choose that line.
     -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -95,11 +93,6 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-compression</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -206,6 +199,11 @@
       <optional>true</optional>
     </dependency>
 
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- RSocket's annotations name a constant of it, and javac 25 warns where that is missing. -->
     <dependency>
       <groupId>com.google.code.findbugs</groupId>

@@ -7,6 +7,7 @@ module io.fluxgossip.api {
     requires transitive org.reactivestreams;
     requires transitive org.jspecify;
     requires static tools.jackson.databind;
+    requires static com.fasterxml.jackson.databind;
     requires static com.fasterxml.jackson.annotation;
 
     exports io.fluxgossip;

@@ -30,6 +30,7 @@ module io.fluxgossip.rsocket {
     requires static spring.context;
     requires static spring.core;
     requires static tools.jackson.databind;
+    requires static com.fasterxml.jackson.databind;
     // for what lies below it
     requires static com.github.benmanes.caffeine;
     requires static dev.openfeature.sdk;

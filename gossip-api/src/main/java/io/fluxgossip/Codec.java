@@ -1,7 +1,8 @@
 package io.fluxgossip;
 
 import io.fluxgossip.codec.Codecs;
-import io.fluxgossip.codec.JsonFormat;
+import io.fluxgossip.codec.Jackson3Format;
+import io.fluxgossip.codec.JsonCodec;
 import io.fluxgossip.model.Bytes;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.ObjectMapper;
@@ -32,19 +33,19 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a codec for JSON with Jackson 3 and its default settings. The application adds {@code
-     * tools.jackson.core:jackson-databind}. The log warns of types that can be written but not read.
+     * Returns a codec for JSON with the default settings of Jackson 3. If the application has only Jackson 2, from 2.18
+     * on, that is used and writes the same bytes. The log warns of types that can be written but not read.
      */
     static <T> Codec<T> json(Class<T> type) {
-        return new Codecs.Json<>(JsonFormat.standard(type));
+        return JsonCodec.standard(type);
     }
 
     /**
      * Returns a codec for JSON that is safe for keys with sets or maps: equal objects have equal bytes, since elements
-     * and entries are sorted. It refuses objects that it could not read back unchanged.
+     * and entries are sorted. It refuses objects that it could not read back unchanged. It needs Jackson 3.
      */
     static <T> Codec<T> strictJson(Class<T> type) {
-        return new Codecs.Json<>(JsonFormat.strict(type));
+        return JsonCodec.strict(type);
     }
 
     /**
@@ -52,13 +53,13 @@ public interface Codec<T> {
      * so they must be the same on all nodes. Mappers of other formats work as well, such as {@code CBORMapper}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, Class<T> type) {
-        return new Codecs.Json<>(new JsonFormat<>(mapper, mapper.constructType(type), false));
+        return new JsonCodec<>(Jackson3Format.of(mapper, type), false);
     }
 
     /**
      * Returns a codec with a mapper of the application for a generic type: {@code new TypeReference<List<Price>>() {}}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, TypeReference<T> type) {
-        return new Codecs.Json<>(new JsonFormat<>(mapper, mapper.constructType(type), false));
+        return new JsonCodec<>(Jackson3Format.of(mapper, type.getType()), false);
     }
 }

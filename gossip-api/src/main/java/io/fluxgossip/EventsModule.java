@@ -1,8 +1,6 @@
 package io.fluxgossip;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonValue;
-import io.fluxgossip.model.Bytes;
+import io.fluxgossip.codec.EventKinds;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -15,37 +13,10 @@ public final class EventsModule extends SimpleModule {
 
     private static final long serialVersionUID = 1L;
 
-    /** Adds the kind. */
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
-    private interface WithKind {}
-
-    /** In base 64. */
-    private interface AsArray {
-        @JsonValue
-        byte[] toArray();
-    }
-
     /** With all kinds of events. */
     public EventsModule() {
         super("flux-gossip");
-        setMixInAnnotation(Bytes.class, AsArray.class);
-        setMixInAnnotation(Change.class, WithKind.class);
-        setMixInAnnotation(Event.class, WithKind.class);
-        setMixInAnnotation(MemberEvent.class, WithKind.class);
-        registerSubtypes(
-                new NamedType(Change.Put.class, "put"),
-                new NamedType(Change.Removed.class, "removed"),
-                new NamedType(Change.Unreadable.class, "unreadable"),
-                new NamedType(Change.CaughtUp.class, "caughtUp"),
-                new NamedType(Event.Received.class, "received"),
-                new NamedType(Event.Missed.class, "missed"),
-                new NamedType(Event.Unreadable.class, "unreadable"),
-                new NamedType(MemberEvent.Joined.class, "joined"),
-                new NamedType(MemberEvent.Updated.class, "updated"),
-                new NamedType(MemberEvent.Suspected.class, "suspected"),
-                new NamedType(MemberEvent.Recovered.class, "recovered"),
-                new NamedType(MemberEvent.Failed.class, "failed"),
-                new NamedType(MemberEvent.Left.class, "left"),
-                new NamedType(MemberEvent.Restarted.class, "restarted"));
+        EventKinds.MIX_INS.forEach(this::setMixInAnnotation);
+        EventKinds.forEach((type, kind) -> registerSubtypes(new NamedType(type, kind)));
     }
 }

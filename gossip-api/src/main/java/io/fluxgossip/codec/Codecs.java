@@ -32,27 +32,4 @@ public final class Codecs {
             return name;
         }
     }
-
-    /** A codec for JSON. */
-    public record Json<T>(JsonFormat<T> format) implements Codec<T>, UnorderedKeys {
-        @Override
-        public Bytes encode(T object) {
-            return format.encode(object);
-        }
-
-        @Override
-        public T decode(Bytes bytes) {
-            return format.decode(bytes);
-        }
-
-        @Override
-        public void warnIfUnordered(Object key) {
-            format.warnIfUnordered(key);
-        }
-
-        @Override
-        public String toString() {
-            return format.toString();
-        }
-    }
 }

@@ -34,16 +34,15 @@ final class SortedJson extends ValueSerializerModifier {
 
     private final transient JsonMapper mapper;
 
-    private SortedJson() {
-        mapper = JsonMapper.builder()
-                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+    private SortedJson(JsonMapper.Builder builder) {
+        mapper = builder.enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
                 .addModule(new SimpleModule().setSerializerModifier(this))
                 .build();
     }
 
     /** Returns a mapper that writes the same bytes for equal objects. */
-    static JsonMapper mapper() {
-        return new SortedJson().mapper;
+    static JsonMapper mapper(JsonMapper.Builder builder) {
+        return new SortedJson(builder).mapper;
     }
 
     @Override

@@ -32,4 +32,13 @@ class NettyVersionsTest {
     void whatTheBuildTestsWithFitsTogether() {
         NettyVersions.check();
     }
+
+    @Test
+    void aReactorNettyThatIsTooNewForTheNettyOfTheApplicationIsNamedWithLinesForThePom() {
+        assertThat(NettyVersions.faultOf(Map.of("netty-transport", "4.1.135.Final", "reactor-netty-core", "1.2.18")))
+                .isEmpty();
+        assertThat(NettyVersions.faultOf(Map.of("netty-transport", "4.1.135.Final", "reactor-netty-core", "1.3.8")))
+                .hasValueSatisfying(fault -> assertThat(fault)
+                        .contains("<artifactId>reactor-bom</artifactId>", "<version>2024.0.18</version>"));
+    }
 }

@@ -18,5 +18,7 @@ public final class ShortLocks implements BlockHoundIntegration {
         builder.allowBlockingCallsInside("io.netty.buffer.AdaptivePoolingAllocator$Magazine", "free");
         // Takes the task out of the scheduler's queue; Reactor allows the same for tasks that are not periodic.
         builder.allowBlockingCallsInside("reactor.core.scheduler.PeriodicWorkerTask", "dispose");
+        // Netty 4.1 reads the random device for the ids of DNS queries.
+        builder.allowBlockingCallsInside("io.netty.resolver.dns.DnsQueryIdSpace$DnsQueryIdRange", "pushId");
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -23,6 +24,10 @@ public final class UserThreads implements Executor {
     private static final int MIN_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final String name;
+
+    /** A new thread would inherit the loader of the shared thread that starts it, which may be outdated. */
+    private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
+
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     /**
@@ -73,6 +78,7 @@ public final class UserThreads implements Executor {
         if (before < most) {
             Thread thread = new UserThread(this::work, name);
             thread.setDaemon(true);
+            thread.setContextClassLoader(application);
             thread.start();
         }
     }

@@ -4,7 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
-import io.fluxgossip.codec.UnorderedKeys;
+import io.fluxgossip.codec.JsonCodec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
@@ -34,7 +34,7 @@ public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog l
 
     public Bytes encodeKey(K key) {
         Bytes bytes = encode("key", parts.keys(), key);
-        if (parts.keys() instanceof UnorderedKeys codec) {
+        if (parts.keys() instanceof JsonCodec<?> codec) {
             codec.warnIfUnordered(key);
         }
         return bytes;
