@@ -1,5 +1,6 @@
 package io.fluxgossip.node.join;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
@@ -27,15 +28,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Waits before a node or a topic is closed until the other members hold what this node holds. Every joined member that
  * is connected and not suspected has to confirm it. Used within the loop.
  */
 public final class Handover {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    /** For how long, and for how many topics, a handover looks for another member that has them open. */
+    private static final long LOOK_MILLIS = 500;
+
+    private static final int MAX_LOOKED_FOR = 256;
 
     /** The default limits: without progress, and in all. */
     private static final Duration IDLE = Duration.ofSeconds(5);
@@ -157,6 +168,10 @@ public final class Handover {
         /** Compares keys at the end, by topic. */
         private final Map<String, Inquiries.Wait> keys = new TreeMap<>();
 
+        /** Asks who has a topic open, by topic; since {@link #lookedMillis}. */
+        private final Map<String, Inquiries.Wait> holders = new TreeMap<>();
+
+        private long lookedMillis;
         private long beginMillis;
         private long progressMillis;
         private long sentMillis;
@@ -208,7 +223,7 @@ public final class Handover {
             } else if (isDone()) {
                 end(null);
             } else if (now - progressMillis >= idleMillis || now - beginMillis >= longestMillis) {
-                end(missing());
+                end(lookedMillis > 0 && missing().isEmpty() ? null : missing());
             } else {
                 if (now - Math.max(sentMillis, progressMillis) >= REPEAT_MILLIS) {
                     send();
@@ -225,6 +240,7 @@ public final class Handover {
         void stop() {
             runs.remove(this);
             keys.values().forEach(Inquiries.Wait::end);
+            holders.values().forEach(Inquiries.Wait::end);
         }
 
         private boolean isDone() {
@@ -251,7 +267,54 @@ public final class Handover {
                 endWrites.run();
                 send();
             }
-            return holdAll(required) && holdAllKeys(required);
+            return holdAll(required) && holdAllKeys(required) && hasLookedForLastCopies(required);
+        }
+
+        /**
+         * A peer that does not have a topic open answers an exchange like one that holds the same. So peers are asked
+         * which it is, for a moment, and the log names each topic that no other member has.
+         */
+        private boolean hasLookedForLastCopies(List<Session> required) {
+            if (lookedMillis == 0) {
+                lookedMillis = loop.now();
+                List<NodeId> others = members.joined().stream().map(Member::id).toList();
+                topics.get().stream()
+                        .filter(topic -> hasLastingValues(topic)
+                                && required.stream().noneMatch(session -> differs(session.peer(), topic)))
+                        .limit(MAX_LOOKED_FOR)
+                        .forEach(topic -> holders.computeIfAbsent(
+                                        topic,
+                                        first -> inquiries.create(topic, Inquiry.MEMBER_HOLDS_OURS, results -> {}))
+                                .ask(others));
+            }
+            if (loop.now() - lookedMillis < LOOK_MILLIS
+                    && holders.values().stream().anyMatch(Run::isUndecided)) {
+                return false;
+            }
+            holders.forEach((topic, asked) -> {
+                if (asked.receipts().values().stream().allMatch(Receipt.NOT_OPEN::equals)) {
+                    LOG.warn(
+                            "{} takes the last copy of topic '{}' out of the cluster: no other member has it open",
+                            loop.id().name(),
+                            topic);
+                }
+            });
+            return true;
+        }
+
+        private static boolean isUndecided(Inquiries.Wait asked) {
+            Collection<Receipt> receipts = asked.receipts().values();
+            return receipts.contains(Receipt.NO_ANSWER)
+                    && receipts.stream()
+                            .allMatch(receipt -> receipt == Receipt.NO_ANSWER || receipt == Receipt.NOT_OPEN);
+        }
+
+        private boolean hasLastingValues(String topic) {
+            Replica replica = core.replica(topic);
+            return !topic.equals(Rights.MODES)
+                    && !replica.holdsEvents()
+                    && StreamSupport.stream(replica.liveEntries().spliterator(), false)
+                            .anyMatch(entry -> !entry.isOwned());
         }
 
         /** A peer whose digest covers an entry may still lack it, so keys are compared unless all was equal. */
