@@ -12,13 +12,22 @@ import org.springframework.cache.Cache;
 /**
  * A local cache that sends its evictions to the other instances. A value that was loaded before an eviction is not
  * kept, whichever instance evicted it.
+ *
+ * <p>Spring asks the manager for the cache at each call of a method, and gets another {@link #handle} each time. So a
+ * put finds the miss that it belongs to, and a miss without a put disturbs no later call.
  */
 final class GossipCache implements Cache {
 
     private final Cache local;
     private final boolean isAsync;
     private final Consumer<CachedName> others;
-    private final Loads loads = new Loads(System::nanoTime);
+    private final Loads loads;
+
+    /** The last miss of this handle, until its put. Guarded by {@link #loads}. */
+    private Loads.@Nullable Ticket lastMiss;
+
+    /** Whether this handle has had several misses at once, so that a put may belong to any of them. */
+    private boolean isShared;
 
     /**
      * A cache.
@@ -27,9 +36,29 @@ final class GossipCache implements Cache {
      * @param others are told what is evicted
      */
     GossipCache(Cache local, boolean isAsync, Consumer<CachedName> others) {
+        this(local, isAsync, others, new Loads(System::nanoTime));
+    }
+
+    private GossipCache(Cache local, boolean isAsync, Consumer<CachedName> others, Loads loads) {
+        this.loads = loads;
         this.local = local;
         this.isAsync = isAsync;
         this.others = others;
+    }
+
+    /** Returns another object for the same cache, which is equal to this one. */
+    GossipCache handle() {
+        return new GossipCache(local, isAsync, others, loads);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GossipCache cache && loads.equals(cache.loads);
+    }
+
+    @Override
+    public int hashCode() {
+        return loads.hashCode();
     }
 
     @Override
@@ -47,7 +76,9 @@ final class GossipCache implements Cache {
     private <T> @Nullable T noted(Object key, @Nullable T found, long owner) {
         if (found == null) {
             synchronized (loads) {
-                loads.begin(key, owner);
+                Loads.Ticket miss = loads.begin(key, owner);
+                isShared |= lastMiss != null;
+                lastMiss = miss;
             }
         }
         return found;
@@ -109,7 +140,15 @@ final class GossipCache implements Cache {
     @Override
     public void put(Object key, @Nullable Object value) {
         synchronized (loads) {
-            if (!loads.endsEvicted(key, thread())) {
+            Loads.Ticket miss = lastMiss;
+            if (!isShared && miss != null && miss.key().equals(key)) {
+                lastMiss = null;
+                if (!loads.endsEvicted(miss)) {
+                    local.put(key, value);
+                }
+            } else if (loads.endsEvicted(key, thread())) {
+                local.evict(key); // the value may also be newer than the one that is cached
+            } else {
                 local.put(key, value);
             }
         }

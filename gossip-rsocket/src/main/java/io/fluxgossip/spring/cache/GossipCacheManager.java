@@ -1,6 +1,5 @@
 package io.fluxgossip.spring.cache;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -53,9 +52,14 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
 
     /** With caches of Caffeine that live for {@link #NEWS}, also for reactive methods. */
     static GossipCacheManager overCaffeine(GossipNode node) {
+        return overCaffeine(node, "");
+    }
+
+    /** With the limits of {@code spring.cache.caffeine.spec} as well. */
+    static GossipCacheManager overCaffeine(GossipNode node, String spec) {
         CaffeineCacheManager local = new CaffeineCacheManager();
         local.setAsyncCacheMode(true); // reactive methods need it
-        local.setCaffeine(Caffeine.newBuilder().expireAfterWrite(NEWS));
+        local.setCaffeine(CaffeineLimits.of(spec, NEWS));
         return new GossipCacheManager(local, node, true);
     }
 
@@ -74,7 +78,8 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
 
     @Override
     public @Nullable Cache getCache(String name) {
-        return cacheOf(name);
+        GossipCache cache = cacheOf(name);
+        return cache == null ? null : cache.handle();
     }
 
     private @Nullable GossipCache cacheOf(String name) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
  * Finds out which values were loaded before an eviction. A load begins when an entry is not found, and ends when it is
  * stored. Not thread-safe: callers synchronize.
  *
- * <p>If several loads of a key are in progress, a store does not show to which it belongs. So no value is kept until
- * all of them have ended.
+ * <p>A store that has the {@link Ticket} of its load is judged exactly. Any other store does not show to which load it
+ * belongs, so its value is not kept while a load from before an eviction may be under way.
  */
 final class Loads {
 
@@ -28,11 +29,21 @@ final class Loads {
     /** The loads that are under way, by key; those that began last are behind. */
     private final Map<Object, Map<Long, Group>> all = new LinkedHashMap<>();
 
+    /** Number of evictions of any key. */
+    private long evictions;
+
+    /** One load, and the number of evictions before it. */
+    record Ticket(Object key, long owner, Group group, long evictions) {}
+
     /** The loads of one key and owner. */
-    private static final class Group {
+    static final class Group {
         private int underWay;
-        private boolean isEvicted;
         private long sinceNanos;
+
+        /** The number of the last eviction of the key, and its time; 0 without one. */
+        private long lastEviction;
+
+        private long evictedNanos;
     }
 
     /** @param nanos a monotonic clock */
@@ -41,7 +52,7 @@ final class Loads {
     }
 
     /** @param owner a thread, or {@link #ANY_THREAD} */
-    void begin(Object key, long owner) {
+    Ticket begin(Object key, long owner) {
         forgetOld();
         Map<Long, Group> groups = all.remove(key);
         Map<Long, Group> last = groups == null ? new HashMap<>() : groups;
@@ -49,6 +60,7 @@ final class Loads {
         Group group = last.computeIfAbsent(owner, first -> new Group());
         group.underWay++;
         group.sinceNanos = nanos.getAsLong();
+        return new Ticket(key, owner, group, evictions);
     }
 
     private void forgetOld() {
@@ -59,30 +71,63 @@ final class Loads {
         }
     }
 
-    /** A value is put; returns whether it was, or may have been, loaded before an eviction. */
+    /** The value of this load is put; returns whether its key was, or may have been, evicted meanwhile. */
+    boolean endsEvicted(Ticket load) {
+        if (groupsOf(load.key).get(load.owner) != load.group) {
+            return evictions > load.evictions;
+        }
+        end(load.key, load.owner);
+        return load.group.lastEviction > load.evictions;
+    }
+
+    /** A value of an unknown load is put; returns whether it may have been loaded before an eviction. */
     boolean endsEvicted(Object key, long thread) {
-        Map<Long, Group> groups = all.getOrDefault(key, Map.of());
-        boolean isEvicted = Stream.of(thread, ANY_THREAD)
+        Map<Long, Group> groups = groupsOf(key);
+        Optional<Group> evicted = Stream.of(thread, ANY_THREAD)
                 .flatMap(owner -> Stream.ofNullable(groups.get(owner)))
-                .anyMatch(group -> group.isEvicted);
-        long owner = groups.containsKey(thread) ? thread : ANY_THREAD;
+                .filter(this::mayBeOutdated)
+                .findFirst();
+        // The evicted load may be one of those that are left.
+        evicted.ifPresent(known -> groups.values().stream()
+                .filter(group -> group.lastEviction < known.lastEviction)
+                .forEach(group -> {
+                    group.lastEviction = known.lastEviction;
+                    group.evictedNanos = known.evictedNanos;
+                }));
+        end(key, groups.containsKey(thread) ? thread : ANY_THREAD);
+        return evicted.isPresent();
+    }
+
+    /** If loads have begun for a minute since the eviction, those from before it have failed. */
+    private boolean mayBeOutdated(Group group) {
+        return group.lastEviction > 0 && group.sinceNanos - group.evictedNanos < MAX_LOAD_TIME.toNanos();
+    }
+
+    private Map<Long, Group> groupsOf(Object key) {
+        return all.getOrDefault(key, Map.of());
+    }
+
+    private void end(Object key, long owner) {
+        Map<Long, Group> groups = groupsOf(key);
         Group group = groups.get(owner);
         if (group != null && --group.underWay == 0) {
             groups.remove(owner);
         }
         if (groups.isEmpty()) {
             all.remove(key);
-        } else if (isEvicted) {
-            evicted(key); // the evicted load may be one of those that are left
         }
-        return isEvicted;
     }
 
     void evicted(Object key) {
-        all.getOrDefault(key, Map.of()).values().forEach(group -> group.isEvicted = true);
+        evictions++;
+        for (Group group : groupsOf(key).values()) {
+            group.lastEviction = evictions;
+            group.evictedNanos = nanos.getAsLong();
+        }
     }
 
     void allEvicted() {
+        evictions++;
         all.keySet().forEach(this::evicted);
     }
 }
