@@ -1,48 +1,31 @@
 package io.fluxgossip.spring.events;
 
 import org.springframework.context.ApplicationEvent;
+import org.springframework.transaction.event.TransactionalApplicationListenerAdapter;
 import org.springframework.transaction.reactive.TransactionContext;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import reactor.core.publisher.Mono;
 
-/** Runs an action when the transaction of an event has been committed, or at once if there is none. */
+/**
+ * Runs an action when a {@code @TransactionalEventListener} with {@code fallbackExecution} would run. A class of its
+ * own, since {@code spring-tx} is optional.
+ */
 final class AfterCommit {
-
     private AfterCommit() {}
 
-    /**
-     * Runs an action. The transaction is that of the current thread, or a reactive one if the event was published with
-     * a {@code TransactionalEventPublisher}.
-     */
     static void run(ApplicationEvent event, Runnable action) {
-        if (event.getSource() instanceof TransactionContext context) {
-            new org.springframework.transaction.reactive.TransactionSynchronizationManager(context)
-                    .registerSynchronization(new Reactive(action));
-        } else if (TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Blocking(action));
+        if (isInTransaction(event)) {
+            new TransactionalApplicationListenerAdapter<>(committed -> action.run()).onApplicationEvent(event);
         } else {
             action.run();
         }
     }
 
-    /** Within a transaction of a thread. */
-    private record Blocking(Runnable action) implements TransactionSynchronization {
-
-        @Override
-        public void afterCommit() {
-            action.run();
-        }
-    }
-
-    /** Within a reactive transaction. */
-    private record Reactive(Runnable action)
-            implements org.springframework.transaction.reactive.TransactionSynchronization {
-
-        @Override
-        public Mono<Void> afterCommit() {
-            return Mono.fromRunnable(action);
-        }
+    /** A reactive transaction is the source of events that a {@code TransactionalEventPublisher} publishes. */
+    private static boolean isInTransaction(ApplicationEvent event) {
+        return (TransactionSynchronizationManager.isSynchronizationActive()
+                        && TransactionSynchronizationManager.isActualTransactionActive())
+                || (event.getSource() instanceof TransactionContext reactive
+                        && reactive.getSynchronizations() != null
+                        && reactive.isActualTransactionActive());
     }
 }

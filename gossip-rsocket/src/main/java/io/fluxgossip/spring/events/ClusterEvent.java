@@ -26,7 +26,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * <p>An event that is published with {@link ApplicationEventPublisher#publishEvent(Object)} is sent to the other
  * instances, within a transaction when it has been committed. There it reaches each {@code @EventListener} once, and is
  * not sent again. A {@code @TransactionalEventListener} receives it only with {@code fallbackExecution}, since there is
- * no transaction on the other instances.
+ * no transaction on the other instances. Events that an instance has missed reach listeners of
+ * {@code Event.Missed<OrderPlaced>}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

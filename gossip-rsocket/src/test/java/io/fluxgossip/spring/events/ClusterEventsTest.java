@@ -3,7 +3,9 @@ package io.fluxgossip.spring.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.fluxgossip.Codec;
+import io.fluxgossip.Event;
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
@@ -18,11 +20,24 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionalEventPublisher;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** Application events of a marked type reach the listeners of all instances, once. */
 class ClusterEventsTest {
@@ -49,6 +64,26 @@ class ClusterEventsTest {
         @EventListener
         void placed(OrderPlaced event) {
             received.add(event.order());
+        }
+
+        @Bean
+        EventSpec<Classic> classics() {
+            return TopicSpec.events("classics", Codec.json(Classic.class));
+        }
+
+        @Bean
+        EventSpec<Urgent> urgentOnes() {
+            return TopicSpec.events("urgent", Codec.json(Urgent.class));
+        }
+
+        @EventListener
+        void classic(Classic event) {
+            received.add(event.getClass().getSimpleName());
+        }
+
+        @EventListener
+        void missed(Event.Missed<OrderPlaced> missed) {
+            received.add("missed " + missed.count());
         }
     }
 
@@ -81,7 +116,7 @@ class ClusterEventsTest {
                 cluster.advance(Duration.ofSeconds(5));
                 assertThat(received(one)).containsExactlyInAnyOrder("a", "b");
                 assertThat(received(other)).containsExactlyInAnyOrder("a", "b");
-                assertThat(one.getBean(EventTopic.class).size()).isEqualTo(2);
+                assertThat(one.getBean("ordersTopic", EventTopic.class).size()).isEqualTo(2);
             });
         }
     }
@@ -96,6 +131,7 @@ class ClusterEventsTest {
                 cluster.advance(Duration.ofSeconds(5));
                 assertThat(received(other)).isEmpty();
                 TransactionSynchronizationUtils.triggerAfterCommit();
+                TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_COMMITTED);
                 TransactionSynchronizationManager.clear();
                 cluster.advance(Duration.ofSeconds(5));
                 assertThat(received(other)).containsExactly("a");
@@ -110,6 +146,153 @@ class ClusterEventsTest {
                     .run(shop -> assertThatThrownBy(() -> shop.publishEvent(new OrderLost("a")))
                             .hasMessageContaining("there is no EventSpec bean for")
                             .hasMessageContaining("OrderLost"));
+        }
+    }
+
+    /** An event in the older style. */
+    @ClusterEvent
+    @JsonIgnoreProperties({"source", "timestamp"})
+    static class Classic extends ApplicationEvent {
+        Classic() {
+            super("shop");
+        }
+    }
+
+    /** Has a topic of its own. */
+    static final class Urgent extends Classic {}
+
+    /** Transactions without a resource. */
+    private static final class Transactions extends AbstractPlatformTransactionManager {
+        @Override
+        protected Object doGetTransaction() {
+            return this;
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {}
+
+        @Override
+        protected void doRollback(DefaultTransactionStatus status) {}
+    }
+
+    /** Reactive transactions without a resource. */
+    private static final class ReactiveTransactions extends AbstractReactiveTransactionManager {
+        @Override
+        protected Object doGetTransaction(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager manager) {
+            return this;
+        }
+
+        @Override
+        protected Mono<Void> doBegin(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager manager,
+                Object transaction,
+                TransactionDefinition definition) {
+            return Mono.empty();
+        }
+
+        @Override
+        protected Mono<Void> doCommit(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager manager,
+                GenericReactiveTransaction status) {
+            return Mono.empty();
+        }
+
+        @Override
+        protected Mono<Void> doRollback(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager manager,
+                GenericReactiveTransaction status) {
+            return Mono.empty();
+        }
+    }
+
+    private static void assertOtherReceives(
+            List<String> expected, BiConsumer<SimulatedCluster, ApplicationContext> publishing) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            withTwoInstances(cluster, (one, other) -> {
+                publishing.accept(cluster, one);
+                cluster.advance(Duration.ofSeconds(20));
+                assertThat(received(other)).containsExactlyInAnyOrderElementsOf(expected);
+            });
+        }
+    }
+
+    @Test
+    void subclassesOfApplicationEventArriveOnceWithTheirOwnType() {
+        assertOtherReceives(List.of("Classic", "Urgent"), (cluster, one) -> {
+            one.publishEvent(new Classic());
+            one.publishEvent(new Urgent());
+        });
+    }
+
+    @Test
+    void anEventFromAfterCommitIsSentAndNoneOfARollbackEvenWithAnExecutor() {
+        assertOtherReceives(List.of("late"), (cluster, one) -> {
+            TransactionTemplate transactions = new TransactionTemplate(new Transactions());
+            List<Runnable> elsewhere = new ArrayList<>();
+            one.getBean(SimpleApplicationEventMulticaster.class).setTaskExecutor(elsewhere::add);
+            transactions.executeWithoutResult(status ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            one.publishEvent(new OrderPlaced("late"));
+                        }
+                    }));
+            transactions.executeWithoutResult(status -> {
+                one.publishEvent(new OrderPlaced("rolled back"));
+                status.setRollbackOnly();
+            });
+            elsewhere.forEach(Runnable::run);
+        });
+    }
+
+    @Test
+    void anEventOfAReactiveTransactionIsSentOnlyIfThatIsCommitted() {
+        assertOtherReceives(List.of("committed"), (cluster, one) -> {
+            TransactionalOperator transactions = TransactionalOperator.create(new ReactiveTransactions());
+            TransactionalEventPublisher events = new TransactionalEventPublisher(one);
+            transactions
+                    .transactional(events.publishEvent(new OrderPlaced("committed")))
+                    .block(Applications.LIMIT);
+            transactions
+                    .transactional(events.publishEvent(new OrderPlaced("rolled back"))
+                            .then(Mono.error(new IllegalStateException())))
+                    .onErrorComplete()
+                    .block(Applications.LIMIT);
+        });
+    }
+
+    @Test
+    void listenersReceiveTheNumberOfMissedEventsOfTheirType() {
+        assertOtherReceives(List.of("missed 1"), (cluster, one) -> {
+            cluster.partition("n1");
+            one.publishEvent(new OrderPlaced("a"));
+            one.publishEvent(new Classic());
+            cluster.advance(Duration.ofMinutes(1));
+            cluster.heal();
+        });
+    }
+
+    /** Publishes while the context is being created. */
+    record Early(ApplicationEventPublisher events) {
+        Early {
+            events.publishEvent(new OrderPlaced("early"));
+        }
+    }
+
+    @Test
+    void anEventDuringTheCreationOfABeanIsSent() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            instance(cluster.node("n2"))
+                    .run(other -> instance(cluster.node("n1"))
+                            .withBean(Early.class)
+                            .run(one -> {
+                                cluster.advance(Duration.ofSeconds(5));
+                                assertThat(received(other)).containsExactly("early");
+                            }));
         }
     }
 }
