@@ -28,7 +28,7 @@ record ConfiguredNode(RSocketGossip node) {
     static ConfiguredNode of(
             String cluster,
             GossipProperties settings,
-            JoinProperties joining,
+            NodeProperties further,
             boolean areSeedsOfDns,
             SslBundles bundles) {
         ConfiguredNode begun = new ConfiguredNode(checked("cluster", cluster, () -> RSocketGossip.node(cluster)))
@@ -43,8 +43,10 @@ record ConfiguredNode(RSocketGossip node) {
                         (spec, at) -> spec.seeds(dns(Address.parse(at))))
                 .node("interval", settings.interval(), (spec, every) -> spec.detection(Detection.DEFAULT.every(every)))
                 .node("join-timeout", settings.joinTimeout(), NodeSpec::joinWithin)
-                .node("join-unanswered-timeout", joining.joinUnansweredTimeout(), NodeSpec::joinUnansweredWithin)
-                .node("expected-members", joining.expectedMembers(), NodeSpec::expectedMembers)
+                .node("join-unanswered-timeout", further.joinUnansweredTimeout(), NodeSpec::joinUnansweredWithin)
+                .node("expected-members", further.expectedMembers(), NodeSpec::expectedMembers)
+                .node("heap-budget", further.heapBudget(), (spec, size) -> spec.heapBudget(size.toBytes()))
+                .node("fail-after-refusing", further.failAfterRefusing(), NodeSpec::failAfterRefusing)
                 .node("tags", settings.tags(), NodeSpec::tags)
                 .node("storage", settings.storage(), (spec, in) -> spec.storage(storage(in, settings.name())))
                 .socket("bind", settings.bind(), (spec, at) -> spec.withBind(Address.parse(at)))

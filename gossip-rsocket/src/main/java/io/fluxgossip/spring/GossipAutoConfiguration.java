@@ -1,48 +1,72 @@
 package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Jackson2EventsModule;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSettings;
+import io.fluxgossip.model.CannotListenException;
+import io.fluxgossip.model.StorageException;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.testing.MemoryStorage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.Objects;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
- * Starts a node if the application has {@link TopicSettings} beans, and provides their topics as beans. If the
- * application has a {@link GossipNode} bean, that node is used.
+ * Starts a node if the application has {@link TopicSettings} beans, caches or feature flags, and provides the topics as
+ * beans. If the application has a {@link GossipNode} bean, that node is used.
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
-@ConditionalOnBean(TopicSettings.class)
-@EnableConfigurationProperties({GossipProperties.class, JoinProperties.class, TopicProperties.class})
+@Conditional(NodeIsNeeded.class)
+@EnableConfigurationProperties({GossipProperties.class, NodeProperties.class, TopicProperties.class})
 public final class GossipAutoConfiguration {
 
     /** The name of the bean that opens topics. */
     static final String OPENER = "gossipTopicOpener";
 
-    /** Responses that carry a stream end here, and the web server does not wait for them in vain. */
+    /**
+     * Responses that carry a stream end here, and the web server does not wait for them in vain. A context that is only
+     * stopped may start again, so its streams go on.
+     */
     @Bean
-    ShutdownStep gossipStreamsCompletion(GossipNode node) {
-        return new ShutdownStep(ShutdownStep.SECOND, () -> Mono.fromRunnable(node::completeStreams));
+    ShutdownStep gossipStreamsCompletion(GossipNode node, ConfigurableApplicationContext context) {
+        return new ShutdownStep(
+                ShutdownStep.SECOND,
+                () -> context.isClosed() ? Mono.fromRunnable(node::completeStreams) : Mono.empty());
+    }
+
+    /** An instance must hold its topics before it is ready, or a rolling update loses them. */
+    @Bean
+    static LazyInitializationExcludeFilter gossipEagerBeans() {
+        return (name, definition, type) -> ReplicatedTopic.class.isAssignableFrom(type)
+                || String.valueOf(definition.getFactoryBeanName()).startsWith("io.fluxgossip.spring.");
     }
 
     @Bean(OPENER)
-    TopicOpener topicOpener(GossipNode node, TopicProperties settings) {
-        return new TopicOpener(node, settings);
+    TopicOpener topicOpener(GossipNode node, Environment environment) {
+        return new TopicOpener(node, new TopicOverrides(environment));
     }
 
     /** Static, since it runs before there are other beans, this one's own class among them. */
@@ -51,10 +75,22 @@ public final class GossipAutoConfiguration {
         return new TopicRegistrar(beans);
     }
 
+    /** Spring Boot 3 adds module beans to its mapper. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "com.fasterxml.jackson.databind.ObjectMapper")
+    static class Jackson2 {
+        @Bean
+        Jackson2EventsModule gossipJackson2Module() {
+            return new Jackson2EventsModule();
+        }
+    }
+
     /** A node that begins and ends with the application. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingBean(GossipNode.class)
     static class OwnNode {
+
+        private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
         /** For the socket and the first certificate; other members are not waited for. */
         private static final Duration START = Duration.ofSeconds(30);
@@ -63,12 +99,16 @@ public final class GossipAutoConfiguration {
         @Bean(destroyMethod = "close")
         GossipNode gossipNode(
                 GossipProperties settings,
-                JoinProperties joining,
+                NodeProperties further,
                 Environment environment,
                 SslBundles bundles,
                 ObjectProvider<MeterRegistry> meters,
                 ObjectProvider<ObservationRegistry> observations,
-                ObjectProvider<GossipCustomizer> customizers) {
+                ObjectProvider<GossipCustomizer> customizers,
+                BeanFactory beans) {
+            if (!further.enabled()) {
+                return local(settings, meters);
+            }
             String application = environment.getProperty("spring.application.name", "");
             String cluster = Objects.requireNonNullElse(settings.cluster(), application);
             if (cluster.isBlank()) {
@@ -79,7 +119,7 @@ public final class GossipAutoConfiguration {
             }
             MisspeltSettings.warn(environment);
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
-            RSocketGossip node = ConfiguredNode.of(cluster, settings, joining, areSeedsOfDns, bundles)
+            RSocketGossip node = ConfiguredNode.of(cluster, settings, further, areSeedsOfDns, bundles)
                     .node();
             MeterRegistry registry = meters.getIfUnique();
             if (registry != null) {
@@ -92,7 +132,27 @@ public final class GossipAutoConfiguration {
             for (GossipCustomizer customizer : customizers.orderedStream().toList()) {
                 node = customizer.customize(node);
             }
-            return node.startNow(START);
+            try {
+                return node.startNow(START);
+            } catch (CannotListenException | StorageException taken) {
+                if (!beans.containsBean(TestContexts.MARK)) {
+                    throw taken;
+                }
+                LOG.warn(
+                        "the topics of this test context work locally, as with fluxgossip.enabled=false: {}",
+                        taken.getMessage());
+                return local(settings, meters);
+            }
+        }
+
+        /** Starts a node without a port, a file or a certificate. */
+        private static GossipNode local(GossipProperties settings, ObjectProvider<MeterRegistry> meters) {
+            NodeSpec spec = NodeSpec.of("local", Objects.requireNonNullElse(settings.name(), "local"))
+                    .storage(new MemoryStorage(0));
+            MeterRegistry registry = meters.getIfUnique();
+            return Objects.requireNonNull((registry == null ? spec : spec.meters(registry))
+                    .start(new NoNetwork(Integer.MAX_VALUE))
+                    .block(START));
         }
 
         /**

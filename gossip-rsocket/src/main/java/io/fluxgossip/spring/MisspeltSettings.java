@@ -30,7 +30,7 @@ final class MisspeltSettings {
     private MisspeltSettings() {}
 
     static void warn(Environment environment) {
-        List<String> known = Stream.of(GossipProperties.class, JoinProperties.class, TopicProperties.class)
+        List<String> known = Stream.of(GossipProperties.class, NodeProperties.class, TopicProperties.class)
                 .flatMap(settings -> Arrays.stream(settings.getRecordComponents()))
                 .map(setting -> DataObjectPropertyName.toDashedForm(setting.getName()))
                 .toList();

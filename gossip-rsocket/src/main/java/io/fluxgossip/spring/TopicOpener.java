@@ -8,16 +8,18 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.TopicSpec;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /** Opens the topics that are defined as beans. */
-final class TopicOpener {
+final class TopicOpener implements SmartInitializingSingleton {
 
     private final GossipNode node;
-    private final TopicProperties settings;
+    private final TopicOverrides settings;
     private final Map<String, String> beans = new ConcurrentHashMap<>();
 
-    TopicOpener(GossipNode node, TopicProperties settings) {
+    TopicOpener(GossipNode node, TopicOverrides settings) {
         this.node = node;
         this.settings = settings;
     }
@@ -38,6 +40,11 @@ final class TopicOpener {
     <T> EventTopic<T> openEvents(String bean, EventSpec<T> spec) {
         check(bean, spec);
         return node.topic(settings.applyTo(spec));
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        settings.warnOfUnmatched(new TreeSet<>(beans.keySet()));
     }
 
     private void check(String bean, TopicSettings<?> spec) {

@@ -71,8 +71,7 @@ class GossipHealthTest {
 
     @Test
     void aNodeThatDoesNotHoldYetWhatOthersHoldIsNotReady() {
-        assertThat(GossipHealthIndicator.Readiness.of(in(Health.State.UP), false, true)
-                        .status())
+        assertThat(new Status(Readiness.statusOf(in(Health.State.UP), false, true)))
                 .isEqualTo(Status.OUT_OF_SERVICE);
     }
 
@@ -80,7 +79,7 @@ class GossipHealthTest {
     @EnumSource
     void whatMayHappenToAllNodesAtOnceTakesNoneOutOfService(Health.State state) {
         boolean replaceable = state == Health.State.JOINING || state == Health.State.LEAVING;
-        assertThat(GossipHealthIndicator.Readiness.of(in(state), true, true).status())
+        assertThat(new Status(Readiness.statusOf(in(state), true, true)))
                 .isEqualTo(replaceable ? Status.OUT_OF_SERVICE : Status.UP);
     }
 
@@ -88,7 +87,6 @@ class GossipHealthTest {
     @ParameterizedTest
     @EnumSource(Health.State.class)
     void aNodeThatWasNeverReadyIsOutOfService(Health.State state) {
-        assertThat(GossipHealthIndicator.Readiness.of(in(state), false, false).status())
-                .isEqualTo(Status.OUT_OF_SERVICE);
+        assertThat(new Status(Readiness.statusOf(in(state), false, false))).isEqualTo(Status.OUT_OF_SERVICE);
     }
 }

@@ -77,7 +77,8 @@ final class Services {
 
     /** Completes when all members know that nothing is offered here any more, or have had a second to hear of it. */
     Mono<Void> withdraw() {
-        offering.dispose();
+        offering.update(Disposables.disposed()); // a context that starts again offers again
+
         return offers.remove(node.id().name())
                 .thenMany(offers.agreement())
                 .takeUntil(Agreement::isComplete)

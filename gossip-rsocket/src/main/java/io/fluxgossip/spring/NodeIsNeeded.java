@@ -1,0 +1,48 @@
+package io.fluxgossip.spring;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.TopicSettings;
+import java.util.stream.Stream;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import reactor.util.Logger;
+import reactor.util.Loggers;
+
+/** Matches if the application has a topic bean, or has switched on a feature that opens a topic of its own. */
+final class NodeIsNeeded extends AnyNestedCondition {
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    NodeIsNeeded() {
+        super(ConfigurationPhase.REGISTER_BEAN);
+    }
+
+    /** The application defines topics. */
+    @ConditionalOnBean(TopicSettings.class)
+    static final class ForTopics {}
+
+    /** Caches or feature flags are switched on. */
+    @Conditional(FeatureIsOn.class)
+    static final class ForFeatures {}
+
+    /** An application without a name starts without these features, and with a warning. */
+    static final class FeatureIsOn implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Environment settings = context.getEnvironment();
+            boolean isOn = Stream.of("fluxgossip.caches", "fluxgossip.features")
+                    .anyMatch(name -> !settings.getProperty(name, "false").equalsIgnoreCase("false"));
+            boolean isNamed =
+                    Stream.of("fluxgossip.cluster", "spring.application.name").anyMatch(settings::containsProperty);
+            if (isOn && !isNamed) {
+                LOG.warn(
+                        "fluxgossip.caches and fluxgossip.features start a node only if fluxgossip.cluster or spring.application.name is set");
+            }
+            return isOn && isNamed;
+        }
+    }
+}

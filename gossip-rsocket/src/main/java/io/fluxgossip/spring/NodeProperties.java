@@ -1,0 +1,27 @@
+package io.fluxgossip.spring;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Further settings of the node, also below {@code fluxgossip}. Released records get no new components, so these
+ * settings are not part of {@link GossipProperties}.
+ *
+ * @param joinUnansweredTimeout Time after which this node begins a new cluster if most of its seeds do not answer or
+ *     cannot be resolved: 2 minutes by default, or join-timeout if that is not 10 seconds.
+ * @param expectedMembers Number of nodes that have to be connected before they begin a cluster. Replaces both times.
+ * @param enabled Whether the node uses the network and the disk. Without them, topics work locally.
+ * @param heapBudget Heap that the entries of all topics may take: two thirds of the largest heap by default.
+ * @param failAfterRefusing Time for which the address of a member must refuse connections before the member has failed:
+ *     4.5 intervals by default.
+ */
+@ConfigurationProperties("fluxgossip")
+record NodeProperties(
+        @Nullable Duration joinUnansweredTimeout,
+        @Nullable Integer expectedMembers,
+        @DefaultValue("true") boolean enabled,
+        @Nullable DataSize heapBudget,
+        @Nullable Duration failAfterRefusing) {}

@@ -1,0 +1,132 @@
+package io.fluxgossip.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Change;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Diff;
+import io.fluxgossip.Event;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.codec.EventKinds;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.rsocket.LogLines;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.predicate.ReflectionHintsPredicates;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.beans.factory.aot.AotServices;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Mono;
+
+/** The node in contexts that are lazy, stopped and started, switched off, or cached by tests. */
+class ContextLifecycleTest {
+
+    @Test
+    void topicsAreOpenedAtTheStartDespiteLazyInitialization() {
+        Applications.everywhere()
+                .withPropertyValues("fluxgossip.caches=true")
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> assertThat(
+                                context.getBean(GossipNode.class).fingerprints().block(Applications.LIMIT))
+                        .containsKeys("flags", "evicted", "services"));
+    }
+
+    @Test
+    void streamsGoOnAfterAStopAndAStart() {
+        Applications.shop().run(context -> {
+            Topic<String, String> flags = Applications.flags(context);
+            Mono<Optional<String>> set =
+                    flags.value("k").filter(Optional::isPresent).next();
+            CompletableFuture<?> earlier = set.toFuture();
+            context.stop();
+            context.start();
+            CompletableFuture<?> later = set.toFuture();
+            flags.put("k", "v").block(Applications.LIMIT);
+            assertThat(List.of(earlier, later))
+                    .allSatisfy(seen ->
+                            assertThat(seen).succeedsWithin(Applications.LIMIT).isEqualTo(Optional.of("v")));
+        });
+    }
+
+    @Test
+    void aNodeThatIsNotEnabledWorksWithoutAPortOrAFile(@TempDir Path directory) {
+        Applications.shop()
+                .withPropertyValues(
+                        "fluxgossip.enabled=false",
+                        "fluxgossip.storage=" + directory,
+                        "fluxgossip.expected-members=3",
+                        "fluxgossip.ssl.bundle=absent")
+                .run(context -> {
+                    GossipNode node = context.getBean(GossipNode.class);
+                    Topic<String, String> durable = node.topic(
+                            TopicSpec.of("durable", Codec.utf8(), Codec.utf8()).durable());
+                    durable.putIfAbsent("k", "v").block(Applications.LIMIT);
+                    assertThat(durable.get("k")).isEqualTo("v");
+                    assertThat(node.address().port()).isZero();
+                });
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aSecondTestContextWithTheSamePortWorksLocally() {
+        Applications.shop().run(first -> {
+            ApplicationContextRunner second = Applications.shop()
+                    .withPropertyValues(
+                            "fluxgossip.bind=" + first.getBean(GossipNode.class).address());
+            second.run(outsideOfTests -> assertThat(outsideOfTests).hasFailed());
+            second.withBean(TestContexts.MARK, Object.class)
+                    .run(cached -> assertThat(
+                                    cached.getBean(GossipNode.class).address().port())
+                            .isZero());
+        });
+    }
+
+    @Test
+    void cachesAloneStartANode() {
+        Applications.bare()
+                .withPropertyValues("fluxgossip.caches=true")
+                .run(context -> assertThat(context).hasSingleBean(GossipNode.class));
+    }
+
+    @Test
+    void leavingWithTheLastCopyOfATopicIsLogged() {
+        try (LogLines log = new LogLines();
+                SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            cluster.node("n1").topic(Applications.Flags.FLAGS).put("k", "v").subscribe();
+            cluster.node("n2").topic(Applications.Flags.FLAGS);
+            cluster.runUntilConverged();
+            cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone);
+            assertThat(log.count("last copy")).isZero();
+            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+            assertThat(log.count("n2 takes the last copy of topic 'flags'")).isOne();
+        }
+    }
+
+    @Test
+    void typesThatAreWrittenAsJsonHaveRuntimeHints() throws ClassNotFoundException {
+        RuntimeHints hints = new RuntimeHints();
+        AotServices.factories().load(RuntimeHintsRegistrar.class).stream()
+                .filter(JsonHints.class::isInstance)
+                .forEach(registrar -> registrar.registerHints(hints, null));
+        ReflectionHintsPredicates reflection = RuntimeHintsPredicates.reflection();
+        assertThat(hints)
+                .matches(reflection.onMethodInvocation(Change.Put.class, "value"))
+                .matches(reflection.onMethodInvocation(Event.Missed.class, "count"))
+                .matches(reflection.onMethodInvocation(Diff.class, "removed"))
+                .matches(reflection.onMethodInvocation(Version.class, "origin"))
+                .matches(reflection.onType(Class.forName("io.fluxgossip.spring.cloud.Services$Offer")));
+        assertThat(EventKinds.MIX_INS.values())
+                .allMatch(type -> reflection.onType(type).test(hints));
+    }
+}
