@@ -19,10 +19,13 @@ spec:
       containers:
         - name: shop
           image: spring-shop:latest
+          imagePullPolicy: IfNotPresent
           ports:
             - {name: http, containerPort: 8080}
             - {name: gossip, containerPort: 7400}
           env:
+            - name: JAVA_TOOL_OPTIONS
+              value: -XX:MaxDirectMemorySize=64M
             - name: FLUXGOSSIP_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: FLUXGOSSIP_BIND
@@ -42,8 +45,8 @@ spec:
             # Until all proxies have heard that this pod takes no more requests.
             preStop: {sleep: {seconds: 5}}
           resources:
-            requests: {cpu: 250m, memory: 384Mi}
-            limits: {memory: 384Mi}
+            requests: {cpu: 250m, memory: 1Gi}
+            limits: {memory: 1Gi}
 ---
 # For members: a name with the address of each pod, also of those that are not ready, since they must meet to get ready.
 apiVersion: v1
