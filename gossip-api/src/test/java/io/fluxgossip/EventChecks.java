@@ -71,6 +71,11 @@ final class EventChecks {
         private final List<Sent> sent = new ArrayList<>();
 
         private @Nullable Duration ended;
+        private boolean isReady;
+
+        /** Whether a clock was wrong before the topic was ready. */
+        private boolean hadWrongClocks;
+
         private @Nullable NodeId sender;
 
         Opening(int index) {
@@ -84,8 +89,8 @@ final class EventChecks {
         private final String member;
         private final Duration since = clock.get();
 
-        /** Number of events that had been accepted at the subscription. */
-        private final int order = byPayload.size();
+        /** Number of events that had been accepted when the subscriber began to count. */
+        private int order = byPayload.size();
 
         private final boolean fromKept;
         private final boolean isSlow;
@@ -116,6 +121,19 @@ final class EventChecks {
     void opened(EventTopic<String> topic) {
         Opening opening = new Opening(openings.size());
         openings.put(topic, opening);
+        topic.ready().subscribe(null, closed -> {}, () -> ready(opening));
+    }
+
+    /** A topic that is not ready counts expired events only if clocks are right, as docs/events.md says. */
+    private void ready(Opening opening) {
+        opening.isReady = true;
+        if (opening.hadWrongClocks) {
+            logs.stream().filter(log -> log.at == opening).forEach(log -> log.order = byPayload.size());
+        }
+    }
+
+    void clocksAreWrong() {
+        openings.values().forEach(opening -> opening.hadWrongClocks |= !opening.isReady);
     }
 
     private Opening of(EventTopic<String> topic) {

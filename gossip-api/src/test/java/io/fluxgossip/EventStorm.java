@@ -160,6 +160,9 @@ public final class EventStorm implements LongConsumer {
             List<GossipNode> up = cluster.nodes();
             boolean areConnected = up.stream().allMatch(node -> knows(node, up));
             checks.connected(!faulty && areConnected);
+            if (clocks.values().stream().anyMatch(aheadMillis -> aheadMillis != 0)) {
+                checks.clocksAreWrong();
+            }
         }
 
         private static boolean knows(GossipNode node, List<GossipNode> others) {

@@ -1,0 +1,139 @@
+package io.fluxgossip.node.loop;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.stream.Latest;
+import io.fluxgossip.node.stream.Subscribers;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.jetbrains.lincheck.Lincheck;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** Lincheck runs the loop, the delivery of a stream and closing in many orders of their threads. */
+@Tag("long")
+class InterleavingsTest {
+    private static final int ORDERS = Integer.getInteger("gossip.orders", 500);
+
+    /** Starts a thread for each task, so that Lincheck decides when it runs. */
+    private static final class Threads implements Executor {
+        private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
+
+        @Override
+        public void execute(Runnable task) {
+            Thread thread = new Thread(task);
+            thread.start();
+            started.add(thread);
+        }
+
+        void join() {
+            try {
+                for (Thread thread = started.poll(); thread != null; thread = started.poll()) {
+                    thread.join();
+                }
+            } catch (InterruptedException unexpected) {
+                throw new IllegalStateException(unexpected);
+            }
+        }
+    }
+
+    private static void check(boolean holds, String what) {
+        if (!holds) {
+            throw new AssertionError(what);
+        }
+    }
+
+    /** The run without Lincheck initializes classes, which would make its first order differ from its replay. */
+    private static void explore(Runnable scenario) {
+        scenario.run();
+        Lincheck.runConcurrentTest(ORDERS, scenario);
+    }
+
+    private static void threeTasks(BiFunction<Runnable, Executor, Executor> loops) {
+        Threads threads = new Threads();
+        int[] doneAndReviewed = new int[2];
+        Executor loop = loops.apply(() -> doneAndReviewed[1] = doneAndReviewed[0], threads);
+        Runnable task = () -> doneAndReviewed[0]++;
+        threads.execute(() -> loop.execute(task));
+        threads.execute(() -> {
+            loop.execute(task);
+            loop.execute(task);
+        });
+        threads.join();
+        check(doneAndReviewed[1] == 3, "each task runs once, alone, and before a follow-up");
+    }
+
+    @Test
+    void theLoopRunsEachTaskOnceAlsoWhenItChangesThreads() {
+        explore(() -> threeTasks((afterwards, relief) -> new SerialLoop(afterwards, relief, 1)::run));
+    }
+
+    /** This loop does not look at its queue again after it has become idle. */
+    @Test
+    void aRaceThatIsPutInOnPurposeIsFound() {
+        BiFunction<Runnable, Executor, Executor> racy = (afterwards, relief) -> {
+            Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+            AtomicBoolean busy = new AtomicBoolean();
+            return task -> {
+                queue.add(task);
+                if (!busy.getAndSet(true)) {
+                    while (!queue.isEmpty()) {
+                        queue.remove().run();
+                    }
+                    afterwards.run();
+                    busy.set(false);
+                }
+            };
+        };
+        assertThatThrownBy(() -> Lincheck.runConcurrentTest(ORDERS, () -> threeTasks(racy)))
+                .hasMessageContaining("each task runs once");
+    }
+
+    @Test
+    void aSubscriberGetsTheLastValueBeforeItsStreamCompletes() {
+        explore(() -> {
+            Threads threads = new Threads();
+            Scheduler delivery = Schedulers.fromExecutor(threads);
+            Subscribers subscribers = new Subscribers(delivery, delivery);
+            AtomicInteger value = new AtomicInteger();
+            AtomicInteger last = new AtomicInteger(-1);
+            threads.execute(() -> subscribers
+                    .<Integer>flux(one -> new Latest<>(one, subscribers, value::get))
+                    .last()
+                    .subscribe(last::set));
+            threads.execute(() -> {
+                value.set(1);
+                subscribers.changed();
+                subscribers.end();
+            });
+            threads.join();
+            check(last.get() == 1, "the stream completes with the last value");
+        });
+    }
+
+    @Test
+    void aCallDuringClosingSucceedsExactlyIfItRanBeforeTheEnd() {
+        explore(() -> {
+            Threads threads = new Threads();
+            Scheduler own = Schedulers.fromExecutor(threads);
+            Loop loop = new Loop(new NodeId("n", 1), own, own, () -> {}, () -> {});
+            AtomicInteger applied = new AtomicInteger();
+            AtomicInteger atTheEnd = new AtomicInteger();
+            AtomicInteger result = new AtomicInteger(-1);
+            threads.execute(() ->
+                    loop.callForSubscriber(applied::incrementAndGet).subscribe(result::set, closed -> result.set(0)));
+            threads.execute(() -> loop.close(() -> atTheEnd.set(applied.get())));
+            threads.join();
+            check(
+                    result.get() == applied.get() && atTheEnd.get() == applied.get(),
+                    "the result says whether the call was applied");
+        });
+    }
+}
