@@ -36,7 +36,7 @@ public final class To {
 
     /**
      * Selects all other members that match, for example those whose tag names another zone. The condition is evaluated
-     * once, when the event is published.
+     * once, when the event is published. A node that has not met the members yet waits for them, 30 s at most.
      */
     public static To members(Predicate<Member> wanted) {
         return new To(

@@ -69,8 +69,8 @@ public final class WriteRefusedException extends GossipException {
     public static WriteRefusedException outOfMemory(String topic) {
         return new WriteRefusedException(
                 Limit.MAX_BYTES,
-                "topic '" + topic + "' takes no more data, since the heap of this process is nearly full:"
-                        + " topics have used up their budget (NodeSpec.heapBudget, -Xmx)");
+                "topic '" + topic + "' takes no more data, since the topics of this node have used up their part of"
+                        + " the heap (NodeSpec.heapBudget; two thirds of -Xmx by default)");
     }
 
     /** Returns the exception for one of several writes. Those before it were made. */

@@ -152,4 +152,17 @@ class EventLossesTest {
             assertThat(node.topic(SPEC).publish("e").block(Cluster.LIMIT)).isNotNull();
         }
     }
+
+    @Test
+    void aConditionOnANodeThatHasJustStartedSelectsAllMembersThatMatch() {
+        cluster.topics(SPEC).subList(0, 2).forEach(topic -> topic.events().subscribe(seen::add));
+        cluster.crash("n3");
+        cluster.advance(ofSeconds(10));
+        cluster.restart("n3")
+                .topic(SPEC)
+                .publish("e", To.members(member -> true))
+                .block(Cluster.LIMIT);
+        cluster.advance(ofSeconds(1));
+        assertThat(seen).hasSize(2);
+    }
 }

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.join.Joining;
@@ -58,6 +59,18 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
 
     @Override
     public Mono<Version> publish(T payload, To recipients) {
+        return Mono.defer(() -> {
+            boolean isByCondition =
+                    List.of().equals(Access.parts(recipients, Recipients.class).among(List.of()));
+            Mono<Version> sending = send(payload, recipients);
+            // A condition would leave out the members that this node has not met yet.
+            return isByCondition && !joining.hasKnownAll()
+                    ? topic.gate().pass(sending).onErrorResume(NotReadyException.class, alone -> sending)
+                    : sending;
+        });
+    }
+
+    private Mono<Version> send(T payload, To recipients) {
         return Mono.defer(() -> {
             List<String> names = Access.parts(recipients, Recipients.class).among(members.present());
             if (names != null && names.stream().noneMatch(this::mayBeMember)) {

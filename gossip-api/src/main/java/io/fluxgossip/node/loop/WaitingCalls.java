@@ -65,7 +65,7 @@ public final class WaitingCalls {
     /** Returns the error for a call without room. */
     public static OverloadedException refusal(String subject) {
         return new OverloadedException(subject + " is overloaded: " + PLACES + " calls or "
-                + (PLACES * BYTES_PER_PLACE >> 20) + " MiB are waiting, and this call cannot wait. It had no effect."
+                + ((PLACES * BYTES_PER_PLACE) >> 20) + " MiB are waiting, and this call cannot wait. It had no effect."
                 + " Use putAll or publishAll, which write as fast as the node can, or wait for earlier calls");
     }
 }
