@@ -22,14 +22,15 @@ final class ViewsCommand extends TablesCommand<ViewsCommand.Found> {
 
     @Override
     Found measure(CommandSpec command) {
+        Progress progress = Progress.of(command);
         List<ViewCosts.Row> costs = new ArrayList<>();
         for (ViewCosts.Pipeline pipeline : ViewCosts.Pipeline.values()) {
-            Progress.of(command).accept("views: " + pipeline);
+            progress.accept("views: " + pipeline);
             costs.add(ViewCosts.measure(pipeline, 10_000, 1));
             costs.add(ViewCosts.measure(pipeline, 1_000_000, 1));
         }
         costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1_000));
-        Progress.of(command).accept("views: rates");
+        progress.accept("views: rates");
         return new Found(costs, FilterRates.measure(100_000));
     }
 

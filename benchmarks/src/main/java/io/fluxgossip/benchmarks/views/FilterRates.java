@@ -50,6 +50,7 @@ public final class FilterRates {
         whole.getEvictionConfig().setSize(2 * keys); // by default it keeps 10,000 rows only
         Config config = HazelcastPeer.config(0, Ports.free());
         config.getMapConfig("rows").addQueryCacheConfig(whole);
+
         HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
         try (GossipNode node = RSocketGossip.cluster("benchmark").startNow(LIMIT)) {
             Topic<String, String> topic = node.topic(TopicSpec.of("rows", Codec.utf8(), Codec.utf8()));
@@ -64,7 +65,8 @@ public final class FilterRates {
                     matching::get);
             IMap<String, String> map = member.getMap("rows");
             QueryCache<String, String> cache = map.getQueryCache("up", Predicates.equal("this", "up"), true);
-            Filtered theirs = new Filtered(map::set, map::setAll, cache::size);
+            // With setAll, rows that stop matching stay in the cache.
+            Filtered theirs = new Filtered(map::set, map::putAll, cache::size);
             return List.of(inTurn(ours, theirs, keys, 1), inTurn(ours, theirs, keys, BATCH));
         } finally {
             member.getLifecycleService().terminate();
