@@ -30,7 +30,8 @@ final class ReadmeExample {
         enabled.states().subscribe(on -> System.out.println("enabled: " + on.keySet()));
         // Subscribe to the state that all members hold.
         flags.converged().subscribe(state -> System.out.println("everywhere: " + state.entries()));
-        flags.putIfAbsent("dark-mode", "on").block(); // keeps the value that the cluster has
+        flags.put("search", "on").block();
+        flags.value("dark-mode").subscribe(value -> System.out.println("dark mode: " + value.orElse("on")));
         // Switch from pushing each update to comparing once a second.
         flags.switchTo(Mode.async(Duration.ofSeconds(1)), Scope.CLUSTER).block();
 

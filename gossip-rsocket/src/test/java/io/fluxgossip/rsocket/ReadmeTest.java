@@ -50,7 +50,7 @@ class ReadmeTest {
 
     @Test
     void itPrintsTheChangeAndEnds() throws IOException {
-        runUntilItPrints("enabled: [dark-mode]", "everywhere: {dark-mode=on}");
+        runUntilItPrints("enabled: [search]", "everywhere: {search=on}", "dark mode: on");
     }
 
     @Test
@@ -59,7 +59,7 @@ class ReadmeTest {
                 RSocketGossip.node("shop").bind("127.0.0.1", 7401).startNow(Cluster.LIMIT)) {
             Topic<String, String> flags = other.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
             flags.put("dark-mode", "off").block(Cluster.LIMIT);
-            runUntilItPrints("enabled: []", "everywhere: {dark-mode=off}");
+            runUntilItPrints("enabled: [search]", "dark-mode=off", "dark mode: off");
             assertThat(flags.mode().pushes()).isFalse();
             assertThat(flags.get("dark-mode")).isEqualTo("off");
         }
