@@ -1,8 +1,8 @@
 package io.fluxgossip;
 
+import io.fluxgossip.codec.CheckedJson;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.codec.Jackson3Format;
-import io.fluxgossip.codec.JsonCodec;
 import io.fluxgossip.model.Bytes;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.ObjectMapper;
@@ -37,7 +37,7 @@ public interface Codec<T> {
      * on, that is used and writes the same bytes. The log warns of types that can be written but not read.
      */
     static <T> Codec<T> json(Class<T> type) {
-        return JsonCodec.standard(type);
+        return new Codecs.Json<>(CheckedJson.standard(type));
     }
 
     /**
@@ -45,7 +45,7 @@ public interface Codec<T> {
      * and entries are sorted. It refuses objects that it could not read back unchanged. It needs Jackson 3.
      */
     static <T> Codec<T> strictJson(Class<T> type) {
-        return JsonCodec.strict(type);
+        return new Codecs.Json<>(CheckedJson.strict(type));
     }
 
     /**
@@ -53,13 +53,13 @@ public interface Codec<T> {
      * so they must be the same on all nodes. Mappers of other formats work as well, such as {@code CBORMapper}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, Class<T> type) {
-        return new JsonCodec<>(Jackson3Format.of(mapper, type), false);
+        return new Codecs.Json<>(new CheckedJson<>(Jackson3Format.of(mapper, type), false));
     }
 
     /**
      * Returns a codec with a mapper of the application for a generic type: {@code new TypeReference<List<Price>>() {}}.
      */
     static <T> Codec<T> json(ObjectMapper mapper, TypeReference<T> type) {
-        return new JsonCodec<>(Jackson3Format.of(mapper, type.getType()), false);
+        return new Codecs.Json<>(new CheckedJson<>(Jackson3Format.of(mapper, type.getType()), false));
     }
 }

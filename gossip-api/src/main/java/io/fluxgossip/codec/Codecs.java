@@ -32,4 +32,22 @@ public final class Codecs {
             return name;
         }
     }
+
+    /** A codec for JSON. */
+    public record Json<T>(CheckedJson<T> json) implements Codec<T> {
+        @Override
+        public Bytes encode(T object) {
+            return json.encode(object);
+        }
+
+        @Override
+        public T decode(Bytes bytes) {
+            return json.decode(bytes);
+        }
+
+        @Override
+        public String toString() {
+            return json.toString();
+        }
+    }
 }

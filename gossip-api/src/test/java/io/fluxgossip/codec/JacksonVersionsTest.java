@@ -163,7 +163,7 @@ class JacksonVersionsTest {
     }
 
     private static Object codecOf(ClassLoader loader) throws ReflectiveOperationException {
-        return loader.loadClass(JsonCodec.class.getName())
+        return loader.loadClass(CheckedJson.class.getName())
                 .getMethod("standard", Class.class)
                 .invoke(null, String.class);
     }

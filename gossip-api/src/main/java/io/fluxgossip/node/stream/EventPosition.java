@@ -23,7 +23,7 @@ public final class EventPosition {
     /** The last event of each sender that the subscriber was too late for when it began. */
     private final Map<Sender, Long> earlier = new ConcurrentHashMap<>();
 
-    /** Senders of which the subscriber has received an element. From there on its numbers have no silent gap. */
+    /** Senders with a delivered element. Each later gap in their numbers counts as missed. */
     private final Set<Sender> begun = ConcurrentHashMap.newKeySet();
 
     /** @param fromKept whether earlier events are delivered as far as they are held */

@@ -4,7 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
-import io.fluxgossip.codec.JsonCodec;
+import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
@@ -34,8 +34,8 @@ public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog l
 
     public Bytes encodeKey(K key) {
         Bytes bytes = encode("key", parts.keys(), key);
-        if (parts.keys() instanceof JsonCodec<?> codec) {
-            codec.warnIfUnordered(key);
+        if (parts.keys() instanceof Codecs.Json<?> codec) {
+            codec.json().warnIfUnordered(key);
         }
         return bytes;
     }

@@ -12,7 +12,7 @@ public interface WriteTransfer {
     /** Requests writes that a peer holds and this node lacks, without waiting for the next round. */
     void fetch(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
 
-    /** Pushes the present entries of the keys of which a peer lacks writes, as many as fit into one message. */
+    /** Pushes the current entry of each key that a peer lacks, as many as fit into one message. */
     void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
 
     /** Starts an exchange if the peer is connected and owes no answer; returns whether it was started. */

@@ -49,7 +49,7 @@ final class Histories {
 
     private final RunningFingerprint fingerprint;
 
-    /** Receives each origin of which more, or less, is known than before. */
+    /** Receives each origin whose received ranges have changed. */
     private Consumer<NodeId> listener = origin -> {};
 
     Histories(GcWatermark gc, RunningFingerprint fingerprint) {

@@ -45,7 +45,7 @@ public final class JournalCursor implements PieceReader {
 
     private final NavigableMap<NodeId, ReceivedRanges> told = new TreeMap<>();
 
-    /** Origins of which the journal may lack something, so that a batch costs the same however many there were. */
+    /** Origins with changes that are not in a batch yet. A batch visits only these. */
     private final NavigableSet<NodeId> due;
 
     /** Origins in the batches that the journal has not stored yet. */

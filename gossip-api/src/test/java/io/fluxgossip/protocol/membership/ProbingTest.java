@@ -286,4 +286,17 @@ class ProbingTest {
         large.input(() -> large.membership.probe(OneMember.id("x"), OneMember.id("last")));
         assertThat(large.sent).hasSize(1_024);
     }
+
+    @Test
+    void aFailedMemberThatOnlyDialsOutReturnsWhenAnotherReachesIt() {
+        untilSuspected();
+        assertGivenUpAfter(LONGEST_SUSPICION + LAST_PROBE);
+        node.tell("b", OneMember.alive("a").refuting(OneMember.suspected("a", "b")));
+        node.sent.clear();
+        node.input(() -> node.membership.refused(OneMember.id("a")));
+        assertThat(node.askedAbout("a")).hasSize(HELPERS);
+        assertThat(node.statusOf("a")).isEqualTo(MemberStatus.FAILED);
+        node.input(() -> node.membership.noteIndirectAck(OneMember.id("b"), OneMember.id("a")));
+        assertThat(node.statusOf("a")).isEqualTo(MemberStatus.ALIVE);
+    }
 }

@@ -1,6 +1,5 @@
 package io.fluxgossip.codec;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Names;
 import java.lang.reflect.Modifier;
@@ -11,23 +10,26 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * A codec for JSON. A record, so that codecs of one mapper and type are equal.
+ * Writes and reads JSON, and checks that it can be read back. A record, so that codecs of one mapper and type are
+ * equal.
  *
  * @param isStrict whether objects are refused that cannot be read back
  */
-public record JsonCodec<T>(JsonFormat<T> format, boolean isStrict) implements Codec<T> {
+public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
 
     private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
     private static final String JACKSON_3 = "tools.jackson.core:jackson-databind (Jackson 3)";
     private static final ClassValue<Checks> CHECKS = JsonFormat.perClass(type -> new Checks());
 
-    /** See {@link Codec#json(Class)}. Jackson 3 is also unusable if the application has older annotations. */
-    public static <T> Codec<T> standard(Class<T> type) {
+    /**
+     * See {@link io.fluxgossip.Codec#json(Class)}. Jackson 3 is also unusable if the application has older annotations.
+     */
+    public static <T> CheckedJson<T> standard(Class<T> type) {
         try {
-            return new JsonCodec<>(Jackson3Format.standard(type), false);
+            return new CheckedJson<>(Jackson3Format.standard(type), false);
         } catch (LinkageError without3) {
             try {
-                return new JsonCodec<>(Jackson2Format.standard(type), false);
+                return new CheckedJson<>(Jackson2Format.standard(type), false);
             } catch (LinkageError without2) {
                 without3.addSuppressed(without2);
                 throw new IllegalStateException(
@@ -38,10 +40,10 @@ public record JsonCodec<T>(JsonFormat<T> format, boolean isStrict) implements Co
         }
     }
 
-    /** See {@link Codec#strictJson}. */
-    public static <T> Codec<T> strict(Class<T> type) {
+    /** See {@link io.fluxgossip.Codec#strictJson}. */
+    public static <T> CheckedJson<T> strict(Class<T> type) {
         try {
-            return new JsonCodec<>(Jackson3Format.sorted(type), true);
+            return new CheckedJson<>(Jackson3Format.sorted(type), true);
         } catch (LinkageError without3) {
             throw new IllegalStateException(
                     "Codec.strictJson needs " + JACKSON_3 + ", with the jackson-annotations that it requires",
@@ -49,8 +51,7 @@ public record JsonCodec<T>(JsonFormat<T> format, boolean isStrict) implements Co
         }
     }
 
-    @Override
-    public Bytes encode(T object) {
+    Bytes encode(T object) {
         byte[] json = format.write(object);
         if (isStrict) {
             T read = format.read(json);
@@ -63,8 +64,7 @@ public record JsonCodec<T>(JsonFormat<T> format, boolean isStrict) implements Co
         return Bytes.wrap(json);
     }
 
-    @Override
-    public T decode(Bytes bytes) {
+    T decode(Bytes bytes) {
         return format.read(bytes.toArray());
     }
 
