@@ -25,6 +25,7 @@ import org.springframework.aot.hint.predicate.ReflectionHintsPredicates;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.beans.factory.aot.AotServices;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Mono;
 
@@ -97,6 +98,18 @@ class ContextLifecycleTest {
         Applications.bare()
                 .withPropertyValues("fluxgossip.caches=true")
                 .run(context -> assertThat(context).hasSingleBean(GossipNode.class));
+    }
+
+    @Test
+    void cachesWithoutTheirLibrariesAreLogged() {
+        ApplicationContextRunner caching = Applications.everywhere().withPropertyValues("fluxgossip.caches=true");
+        try (LogLines log = new LogLines()) {
+            caching.run(context ->
+                    assertThat(log.count("fluxgossip.caches has no effect")).isZero());
+            caching.withClassLoader(new FilteredClassLoader("org.springframework.cache.caffeine"))
+                    .run(context -> assertThat(log.count("fluxgossip.caches has no effect", "spring-context-support"))
+                            .isOne());
+        }
     }
 
     @Test
