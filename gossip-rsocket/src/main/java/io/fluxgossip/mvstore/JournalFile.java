@@ -145,7 +145,10 @@ final class JournalFile implements AutoCloseable {
         } catch (RuntimeException | AssertionError damaged) {
             abandon(store);
             Damage.check(damaged, path);
-            throw new StorageException("the journal " + path + " is damaged: " + damaged.getMessage(), damaged);
+            throw new StorageException(
+                    "the journal " + path + " is damaged: " + damaged.getMessage()
+                            + ". A node that starts with it keeps what can be read",
+                    damaged);
         }
     }
 
@@ -226,7 +229,7 @@ final class JournalFile implements AutoCloseable {
         Owner.of(cluster, node).claim(anew.store, path);
         int saved = anew.copyWhatIsWhole(aside);
         LOG.error(
-                "the journal {} is damaged, and was moved to {}: {}. {} records could be read, and the node"
+                "the journal {} is damaged, and was moved to {}: {}. {} batches of writes could be read, and the node"
                         + " requests the rest from other members",
                 path,
                 aside,
