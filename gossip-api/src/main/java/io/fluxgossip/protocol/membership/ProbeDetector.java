@@ -31,6 +31,12 @@ final class ProbeDetector {
     /** The default of {@link #refusedMillis}, in timeouts of a probe. */
     private static final int REFUSED_TIMEOUTS = 9;
 
+    /**
+     * Largest number of peers that are asked about a member whose address refuses connections. Each node asks when a
+     * process ends, so the messages would grow with the square of the cluster otherwise.
+     */
+    private static final int MAX_HELPERS = 32;
+
     /** Members that are probed for others at once, at most. */
     private static final int MAX_INDIRECT = 1_024;
 
@@ -259,7 +265,7 @@ final class ProbeDetector {
         if (probe.unreached || probe.tries > 1) {
             Set<NodeId> helpers = helpers(peer);
             if (probe.refusedSinceMillis != null && probe.tries == TRIES_BY_OTHERS) {
-                helpers.addAll(connectedBut(peer)); // few may be connected to a member that only dials out
+                helpers.addAll(manyConnectedBut(peer));
             }
             helpers.forEach(helper -> messenger.send(helper, question));
         }
@@ -288,6 +294,15 @@ final class ProbeDetector {
             }
         }
         return helpers;
+    }
+
+    /** Few peers may be connected to a member that only dials out, so many are asked once before it is suspected. */
+    private List<NodeId> manyConnectedBut(NodeId target) {
+        List<NodeId> connected = connectedBut(target);
+        while (connected.size() > MAX_HELPERS) {
+            connected.remove(context.chance().nextInt(connected.size()));
+        }
+        return connected;
     }
 
     private List<NodeId> connectedBut(NodeId target) {
