@@ -119,9 +119,10 @@ class EventTopicTest {
             List<String> received = collect(orders.get(1));
             String large = "x".repeat(900);
             orders.get(0).publish(large).block();
+            cluster.advance(Duration.ofMillis(600));
             Duration begin = cluster.time();
             orders.get(0).publish(large).block();
-            assertThat(cluster.time().minus(begin)).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
+            assertThat(cluster.time().minus(begin)).isBetween(Duration.ofMillis(9_300), Duration.ofMillis(9_700));
             cluster.advance(Duration.ofSeconds(1));
             assertThat(received).containsExactly("n1 1 " + large, "n1 2 " + large);
         }

@@ -162,6 +162,22 @@ class LifecycleTest {
         assertThat(topics.get(1).keys()).containsAll(taken);
     }
 
+    /** Events have no comparison of keys at the end, so the digests alone must show it. */
+    @Test
+    void anEventThatALeavingNodeTakesIsHandedOverToo() {
+        List<EventTopic<String>> topics = cluster.topics(
+                TopicSpec.events("rare", Codec.utf8()).keep(Duration.ofHours(6)).mode(Mode.async(Duration.ofHours(1))));
+        cluster.advance(Duration.ofSeconds(1));
+        Outcome left = Outcome.of(cluster.node("n1").leave(Duration.ofSeconds(10)));
+        List<Version> taken = new ArrayList<>();
+        while (!left.ended) {
+            topics.get(0).publish("v".repeat(20_000)).subscribe(taken::add, refused -> {});
+            cluster.advance(Duration.ofMillis(1));
+        }
+        assertThat(left.failure).isNull();
+        assertThat(taken).isNotEmpty().hasSize(topics.get(1).size());
+    }
+
     @Test
     void leaveWithoutATimeLimitEndsAfter15Seconds() {
         filled(10);

@@ -119,5 +119,26 @@ class JournalCursorTest {
         assertThat(replica.histories()).doesNotContainKey(B);
         tell();
         assertThat(read().watermark(B)).isEqualTo(5);
+
+        journal.clear();
+        journal.add(cursor.anew().next(0));
+        assertThat(read().watermark(B)).as("in a journal that is written again").isEqualTo(5);
+    }
+
+    /** A cell of a counter ends this way when the base has absorbed it. */
+    @Test
+    void aValueThatEndsWithoutAWriteLeavesTheJournalWhenItIsPurged() {
+        write("1", 1);
+        tell();
+        changed(List.of(replica.expire(Objects.requireNonNull(replica.get(KEY)))));
+        tell();
+        assertThat(cursor.hasGone()).isFalse();
+
+        replica.makeDormant(Objects.requireNonNull(replica.get(KEY)));
+        replica.forgetUpTo(1);
+
+        assertThat(cursor.hasGone()).isTrue();
+        tell();
+        assertThat(read().get(KEY)).isNull();
     }
 }
