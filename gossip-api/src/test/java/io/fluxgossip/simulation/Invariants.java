@@ -5,6 +5,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
@@ -277,8 +278,22 @@ final class Invariants implements Observer {
                 && isDatedAhead(last.timestamp())
                 && isOfLaterHistory(entry, node)
                 && Objects.equals(entry.value(), last.value());
-        check(isLater || isOver || isForgotten || isRedated, node, "versions of a key rise", entry);
+        boolean isExtended = last != null && isExtendedByALeap(last, entry);
+        check(isLater || isOver || isForgotten || isRedated || isExtended, node, "versions of a key rise", entry);
         newest.put(entry.key(), entry);
+    }
+
+    /** Whether the same value is reported again with a later end, by no more than clocks were set forward. */
+    private boolean isExtendedByALeap(Entry last, Entry now) {
+        Lease before = last.lease();
+        Lease after = now.lease();
+        return before != null
+                && after != null
+                && now.version().equals(last.version())
+                && now.value() != null
+                && Objects.equals(now.value(), last.value())
+                && after.endMillis() > before.endMillis()
+                && after.endMillis() - before.endMillis() <= leaptMicros / 1_000;
     }
 
     @Override

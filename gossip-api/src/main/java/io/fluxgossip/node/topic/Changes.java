@@ -41,10 +41,13 @@ final class Changes<K, V> extends KeyedSubscription<Bytes, Entry, Change<K, V>> 
         this.codec = codec;
     }
 
-    /** A key that cannot be decoded has no event. */
+    /** A key that cannot be decoded has no event, nor has a value of which only the lifetime was corrected. */
     @Override
     @Nullable
     public Change<K, V> event(Bytes bytes, @Nullable Entry before, @Nullable Entry now) {
+        if (before != null && now != null && before.isSameWriteAs(now) && Objects.equals(before.value(), now.value())) {
+            return null;
+        }
         K key = codec.keyIfReadable(bytes);
         if (key == null) {
             return null;

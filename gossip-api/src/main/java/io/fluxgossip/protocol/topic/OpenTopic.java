@@ -416,6 +416,9 @@ public final class OpenTopic {
                 }
             });
             changed(moved);
+            if (!moved.isEmpty()) {
+                context.add(new Effect.Changed(name(), moved));
+            }
         }
         sinceStep.clear();
     }
