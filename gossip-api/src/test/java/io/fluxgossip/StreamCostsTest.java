@@ -7,7 +7,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.stream.ChangeFeed;
 import io.fluxgossip.node.stream.KeyedSubscription;
-import io.fluxgossip.node.topic.PartialFeeds;
+import io.fluxgossip.node.stream.PartialFeeds;
 import io.fluxgossip.protocol.context.Update;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

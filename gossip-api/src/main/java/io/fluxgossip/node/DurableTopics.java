@@ -11,9 +11,10 @@ import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
-import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,9 @@ final class DurableTopics {
     private final @Nullable StoredTopics stored;
 
     private final Map<String, JournalWriter> writers = new ConcurrentHashMap<>();
+
+    /** The writers of the topics that have changed in this turn of the loop. */
+    private final Set<JournalWriter> changed = new LinkedHashSet<>();
 
     /** The durable topics that this node has closed. */
     private final Map<String, JournalWriter.End> ends = new LinkedHashMap<>();
@@ -176,18 +180,26 @@ final class DurableTopics {
         }
     }
 
-    void changed(Effect.Changed changed) {
-        JournalWriter writer = writers.isEmpty() ? null : writers.get(changed.topic());
+    /** Notes updates for the journal of their topic, if it has one. */
+    void changed(String topic, List<Update> updates) {
+        JournalWriter writer = writers.isEmpty() ? null : writers.get(topic);
         if (writer != null) {
-            writer.changed(changed.updates());
+            writer.changed(updates);
+            changed.add(writer);
         }
     }
 
-    /** At the end of an input. */
-    void review() {
-        if (!writers.isEmpty()) {
-            writers.values().forEach(JournalWriter::review);
+    /** Lets the journals with updates of this turn write them, in one batch each. */
+    void reviewChanged() {
+        if (!changed.isEmpty()) {
+            changed.forEach(JournalWriter::review);
+            changed.clear();
         }
+    }
+
+    /** Lets each journal write what it lacks, also if its topic has changed without an update. */
+    void reviewAll() {
+        writers.values().forEach(JournalWriter::review);
     }
 
     /**

@@ -16,6 +16,7 @@ import io.fluxgossip.node.journal.JournalContents;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AwaitedVersions;
@@ -53,6 +54,9 @@ public final class Engine {
     private final Meters meters;
     private final Members members;
     private final Connections connections;
+    private final Pipeline pipeline;
+    private final Acknowledgements acknowledgements;
+    private final AwaitedVersions awaited;
     private final Handover handover;
     private final SeedSearch search;
     private final Joining joining;
@@ -69,7 +73,7 @@ public final class Engine {
         this.core = new GossipCore(settings.config(), random);
         settings.failAfterRefusing().ifPresent(core.lifecycle()::failAfterRefusing);
         this.members = new Members(core.self(), settings.timers(), settings.delivery());
-        this.loop = new Loop(core.self(), settings.timers(), settings.delivery(), this::noteClockStep, this::judge);
+        this.loop = new Loop(core.self(), settings.timers(), settings.delivery(), this::noteClockStep, this::afterTurn);
         this.search = new SeedSearch(loop, members, pauses);
         this.joining = new Joining(loop, core, members, search, settings);
         this.healthMonitor =
@@ -80,7 +84,7 @@ public final class Engine {
         this.meters.watch(clock);
         this.certificate = new OwnCertificate(loop, healthMonitor);
         this.meters.watch(certificate);
-        this.connections = new Connections(loop, core, meters, members);
+        this.connections = new Connections(loop, core, members);
         Inquiries inquiries = new Inquiries(loop, core);
         this.handover = new Handover(loop, core, connections, members, joining, inquiries);
         this.durable = new DurableTopics(loop, core, healthMonitor, meters, contents);
@@ -92,13 +96,14 @@ public final class Engine {
                 joining,
                 inquiries,
                 settings.config().maxLinks());
-        connections.observeBy(readiness);
-        Acknowledgements acknowledgements = new Acknowledgements(loop, core, connections, inquiries);
-        AwaitedVersions awaited = new AwaitedVersions(loop, core);
+        this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), readiness);
+        this.acknowledgements = new Acknowledgements(loop, core, connections, inquiries);
+        this.awaited = new AwaitedVersions(loop, core);
         this.topics = new LocalTopics(
                 new TopicParts(
                         loop,
                         core,
+                        pipeline,
                         meters,
                         settings,
                         members,
@@ -111,15 +116,23 @@ public final class Engine {
                 handover,
                 healthMonitor::now,
                 durable);
-        loop.carryOutBy(new EffectRunner(loop, core, connections, topics, durable, members, meters));
+        pipeline.begin(new Reports(core.self(), topics, members, acknowledgements, inquiries, meters));
     }
 
     private void noteClockStep() {
         clock.noteStep();
     }
 
-    /** After each turn of inputs. */
-    private void judge() {
+    /** Updates alone change neither membership nor health, unless they fill or free the memory. */
+    private void afterTurn() {
+        if (loop.takeReview() || healthMonitor.isMemoryOutdated()) {
+            review();
+        }
+        awaited.review();
+        durable.reviewChanged();
+    }
+
+    private void review() {
         connections.moved().ifPresent(own -> loop.input(now -> core.lifecycle().moved(now, textOf(own))));
         joining.review(loop.now());
         healthMonitor.judge(
@@ -127,8 +140,7 @@ public final class Engine {
                 core.localHealth(),
                 clock.isWrong(),
                 core.lifecycle().namesake());
-        topics.awaited().review();
-        durable.review();
+        durable.reviewAll();
     }
 
     NodeId id() {
@@ -188,6 +200,10 @@ public final class Engine {
         return certificate;
     }
 
+    Pipeline pipeline() {
+        return pipeline;
+    }
+
     public Connections connections() {
         return connections;
     }
@@ -229,7 +245,7 @@ public final class Engine {
                 })
                 .flatMapMany(Flux::fromIterable)
                 .flatMap(session -> loop.internalCall(() -> core.lifecycle().memberExchange(loop.now(), session.peer()))
-                        .flatMap(session::exchangeNow)
+                        .flatMap(session.connection()::exchange)
                         .onErrorResume(gone -> Mono.empty()))
                 .then()
                 .timeout(FAREWELL, loop.timers())
@@ -262,8 +278,8 @@ public final class Engine {
     public void close() {
         loop.close(() -> {
             connections.closeAll("node " + id() + " is closing");
-            topics.awaited().end();
-            topics.acknowledgements().close();
+            awaited.end();
+            acknowledgements.close();
             topics.close();
             handover.close();
             joining.end();

@@ -10,15 +10,18 @@ import io.fluxgossip.MergingSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.node.event.EventLog;
 import io.fluxgossip.node.event.LocalEvents;
 import io.fluxgossip.node.journal.JournalContents;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
+import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
@@ -94,7 +97,7 @@ final class LocalNode implements GossipNode {
 
         @Override
         public Transport.Inbound connected(Transport.Connection connection) {
-            return engine.connections().connected(connection);
+            return engine.pipeline().connected(connection);
         }
 
         @Override
@@ -133,8 +136,13 @@ final class LocalNode implements GossipNode {
     @SuppressWarnings("unchecked") // the parts of a spec have its type
     public <T> EventTopic<T> topic(EventSpec<T> spec) {
         TopicSpec<byte[], T> topic = Access.parts(spec, TopicSpec.class);
-        LocalEvents.checkSpeed(topic, topic.config().mode());
-        return new LocalEvents<>(engine.topics().open(topic), engine.members(), engine.joining());
+        EventLog.checkSpeed(
+                topic.name(),
+                Access.parts(topic, SpecParts.class),
+                topic.config().mode());
+        LocalTopic<byte[], T> open = engine.topics().open(topic);
+        return new LocalEvents<>(
+                open, open.codec(), open.events(), open.gate(), engine.id().name(), engine.members(), engine.joining());
     }
 
     @Override

@@ -14,10 +14,7 @@ import io.fluxgossip.node.join.Readiness;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.topic.Acknowledgements;
-import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.Hello;
@@ -60,18 +57,6 @@ public final class LocalTopics {
         this.health = health;
         this.parts = parts;
         this.durable = durable;
-    }
-
-    Acknowledgements acknowledgements() {
-        return parts.acknowledgements();
-    }
-
-    Inquiries inquiries() {
-        return parts.inquiries();
-    }
-
-    AwaitedVersions awaited() {
-        return parts.awaited();
     }
 
     /** See {@link GossipNode#topic}. */
@@ -131,7 +116,7 @@ public final class LocalTopics {
         if (content == null || content.isWhole()) {
             loop.submit(() -> beginNow(topic));
         } else {
-            topic.calls()
+            topic.inlet()
                     .waitFor(content.whenWhole().then(Mono.fromRunnable(() -> loop.submit(() -> beginNow(topic)))));
         }
     }
@@ -141,6 +126,10 @@ public final class LocalTopics {
             durable.open(topic.spec().config(), topic.content());
             boolean holdsCells = Access.parts(topic.spec(), SpecParts.class).merging() != null;
             topic.replica().chargeTo(settings.memory(), holdsCells);
+            parts.pipeline().attach(topic.name(), updates -> {
+                durable.changed(topic.name(), updates);
+                topic.changed(updates);
+            });
             loop.carryOut(core.open(loop.now(), topic.spec().config(), topic.replica()));
             durable.opened(topic.spec().config(), topic.content());
             if (topic.replica().holdsEvents()) {
@@ -180,6 +169,7 @@ public final class LocalTopics {
         LocalTopic<?, ?> topic = topics.get(name);
         if (topic != null) {
             loop.carryOut(core.close(loop.now(), name));
+            parts.pipeline().detach(name);
             durable.closed(name, topic.replica().writer());
             readiness.closed(name);
             topic.replica().releaseBudget();

@@ -11,16 +11,14 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.merging.MergedTopics;
+import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AgreementFeed;
 import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.Quorums;
 import io.fluxgossip.node.topic.SpreadTimes;
-import io.fluxgossip.node.topic.TopicCalls;
-import io.fluxgossip.node.topic.TopicLifecycle;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
@@ -39,6 +37,7 @@ import reactor.util.Loggers;
 record TopicParts(
         Loop loop,
         GossipCore core,
+        Pipeline pipeline,
         Meters meters,
         NodeSettings settings,
         Members members,
@@ -67,19 +66,19 @@ record TopicParts(
         long sinceMillis = loop.now();
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
-        Telemetry telemetry = settings.telemetry();
-        TopicCalls calls = new TopicCalls(loop, core, telemetry, spec.name(), kept);
+        Pipeline.Inlet inlet = pipeline.inlet(spec.name(), kept);
         Quorums quorums = new Quorums(loop, inquiries, members, joining, spec.name());
         WriteReceipts receipts =
                 new WriteReceipts(loop, acknowledgements, members, joining, awaited, quorums, spec.name());
-        Mono<Void> ready = telemetry
-                .observe("gossip.ready", spec.name(), gate.whenOpen())
+        Mono<Void> ready = inlet.observe("gossip.ready", gate.whenOpen())
                 .doOnSuccess(opened -> logReady(spec.name(), replica, sinceMillis));
         return new LocalTopic<>(
-                calls,
-                new TopicLifecycle(loop, calls, gate, ready, content, leave),
+                loop,
+                core,
+                inlet,
+                new LocalTopic.Lifecycle(content, gate, ready, leave),
                 receipts,
-                new AgreementFeed(loop, calls, joining, quorums),
+                new AgreementFeed(loop, core, inlet, spec.name(), joining, quorums),
                 views,
                 spec,
                 replica,

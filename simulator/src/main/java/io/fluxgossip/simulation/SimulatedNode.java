@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node: a core, and the code that performs its effects on the virtual network. */
-public final class SimulatedNode implements Effect.Handler, NodeView {
+public final class SimulatedNode implements Effect.Handler, Effect.Listener, NodeView {
 
     /** The other nodes, as far as a node needs them. */
     interface Others {
@@ -363,6 +363,11 @@ public final class SimulatedNode implements Effect.Handler, NodeView {
     @Override
     public void switched(Effect.Switched switched) {
         world.observer().switched(this, switched);
+    }
+
+    @Override
+    public void report(Effect.Report report) {
+        report.passTo(this);
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.StateQuery;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.transport.Transport;
 import java.net.ConnectException;
@@ -40,13 +42,11 @@ public final class Connections {
 
     private final Loop loop;
     private final GossipCore core;
-    private final Transport.Traffic traffic;
     private final Members members;
     private final RefusedAddresses refused = new RefusedAddresses();
 
     private volatile @Nullable Dialer dialer;
     private @Nullable Address own;
-    private Session.@Nullable Observer observer;
 
     /** The one to each peer that counts. Owned by the loop, as the others. */
     private final Map<NodeId, Session> sessions = new HashMap<>();
@@ -54,16 +54,10 @@ public final class Connections {
     /** One too many; in the order in which they became that. */
     private final Set<Session> spares = new LinkedHashSet<>();
 
-    public Connections(Loop loop, GossipCore core, Transport.Traffic traffic, Members members) {
+    public Connections(Loop loop, GossipCore core, Members members) {
         this.loop = loop;
         this.core = core;
-        this.traffic = traffic;
         this.members = members;
-    }
-
-    /** Once, before there are connections. */
-    public void observeBy(Session.Observer ofExchanges) {
-        observer = ofExchanges;
     }
 
     /** From here on connections can be opened. */
@@ -90,17 +84,11 @@ public final class Connections {
      * <p>Both see the connections of their pair in an order of their own, and may choose differently. Therefore only
      * the lower node closes what it does not choose; the other falls back on what is left.
      */
-    public Transport.Inbound connected(Transport.Connection connection) {
-        Session session = new Session(
-                loop,
-                core,
-                connection,
-                traffic,
-                this::isCurrent,
-                Objects.requireNonNull(observer, "exchanges have an observer before there are any"));
+    public Session connected(Transport.Connection connection) {
+        Session session = new Session(loop, connection, this::isCurrent);
         loop.run(() -> {
             if (loop.isClosed()) {
-                session.close("node " + loop.id() + " is closed");
+                session.connection().close("node " + loop.id() + " is closed");
             } else {
                 choose(session);
             }
@@ -125,15 +113,26 @@ public final class Connections {
 
     private void adopt(Session session) {
         sessions.put(session.peer(), session);
-        loop.carryOut(session.linkUp(loop.now()));
+        loop.carryOut(linkUp(loop.now(), session));
+    }
+
+    private List<Effect> linkUp(long now, Session session) {
+        Hello hello = session.connection().peer();
+        return core.linkUp(now, hello.speaker(), session.connection().isOutbound(), hello.largestEntry());
     }
 
     private void spare(Session session) {
         if (loop.id().compareTo(session.peer()) < 0) {
-            session.finish(SPARE);
+            session.connection().finish(SPARE);
         } else {
             spares.add(session);
-            loop.later(() -> session.closeUnlessCurrent(SPARE), SPARE_MILLIS);
+            loop.later(() -> loop.submit(() -> closeUnlessCurrent(session)), SPARE_MILLIS);
+        }
+    }
+
+    private void closeUnlessCurrent(Session session) {
+        if (!isCurrent(session)) {
+            session.connection().close(SPARE);
         }
     }
 
@@ -159,7 +158,7 @@ public final class Connections {
     }
 
     /** Whether this is the connection to its peer that counts. */
-    boolean isCurrent(Session session) {
+    private boolean isCurrent(Session session) {
         return sessions.get(session.peer()) == session;
     }
 
@@ -173,7 +172,7 @@ public final class Connections {
         }
         Session open = sessions.get(peer);
         if (open != null) {
-            loop.input(open::linkUp);
+            loop.input(now -> linkUp(now, open));
         } else if (address.isEmpty() || !refused.isDue(address, loop.now())) {
             loop.input(now -> core.unreachable(now, peer));
         } else if (isOfAnother(address, opening)) {
@@ -188,7 +187,8 @@ public final class Connections {
         NodeId there = opening.lastAt(address);
         return (there != null && sessions.containsKey(there))
                 || sessions.values().stream()
-                        .anyMatch(session -> session.hello().address().equals(address));
+                        .anyMatch(session ->
+                                session.connection().peer().speaker().address().equals(address));
     }
 
     private void dial(NodeId peer, String address, Dialer opening) {
@@ -223,7 +223,7 @@ public final class Connections {
     public void release(NodeId peer) {
         Session session = sessions.remove(peer);
         if (session != null) {
-            session.finish("nobody needs it");
+            session.connection().finish("nobody needs it");
         }
     }
 
@@ -251,10 +251,7 @@ public final class Connections {
     public void inquire(Session session, Collection<String> topics, Duration longest, InquiryEnd end) {
         long askedMillis = loop.now();
         StateQuery stateQuery = core.lifecycle().stateQuery(askedMillis, session.peer(), topics);
-        session.exchangeNow(stateQuery.message())
-                .timeout(longest, loop.timers())
-                .switchIfEmpty(Mono.error(() -> new IllegalStateException("the peer sent an empty answer")))
-                .contextWrite(DroppedErrors.aboutErrorsThatNobodyWaitsFor())
+        session.exchange(stateQuery.message(), longest)
                 .subscribe(
                         answer -> loop.submit(() -> {
                             loop.carryOut(core.lifecycle().answered(loop.now(), askedMillis, session.peer(), answer));
@@ -278,7 +275,7 @@ public final class Connections {
                 action.accept(session);
             } catch (Throwable fault) {
                 LOG.error("{} gives up its connection to {}", loop.id(), peer, fault);
-                session.close("it failed under a message");
+                session.connection().close("it failed under a message");
                 disconnected(session);
             }
         }
@@ -292,7 +289,8 @@ public final class Connections {
 
     /** Within the loop. */
     public void closeAll(String reason) {
-        Stream.concat(sessions.values().stream(), spares.stream()).forEach(session -> session.close(reason));
+        Stream.concat(sessions.values().stream(), spares.stream())
+                .forEach(session -> session.connection().close(reason));
         sessions.clear();
         spares.clear();
     }

@@ -2,11 +2,10 @@ package io.fluxgossip.node.event;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
+import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.To;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.Recipients;
-import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.EventCodec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
@@ -15,11 +14,10 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.join.Joining;
+import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.node.stream.EventPosition;
-import io.fluxgossip.node.topic.EventLog;
-import io.fluxgossip.node.topic.LocalTopic;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -30,17 +28,21 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** An open event topic. */
-public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joining joining)
+/**
+ * The implementation of {@link EventTopic}: encodes events and selects their recipients.
+ *
+ * @param topic holds the events as entries
+ * @param self the name of this node
+ */
+public record LocalEvents<T>(
+        ReadableTopic<?, ?> topic,
+        EntryCodec<?, T> codec,
+        EventLog log,
+        ReadyGate gate,
+        String self,
+        Members members,
+        Joining joining)
         implements EventTopic<T>, TopicDelegate {
-
-    /** Refuses a mode that is too slow for the time for which the topic keeps events. */
-    public static void checkSpeed(TopicSpec<?, ?> topic, Mode mode) {
-        SpecParts<?, ?> parts = Access.parts(topic, SpecParts.class);
-        EventLog.whyTooSlow(topic.name(), parts, mode).ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
-        });
-    }
 
     @Override
     public String name() {
@@ -48,8 +50,8 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
     }
 
     private Bytes encode(T payload) {
-        EventCodec<T> codec = (EventCodec<T>) topic.codec().parts().values();
-        return topic.codec().encode("event", codec.payloads(), payload);
+        EventCodec<T> events = (EventCodec<T>) codec.parts().values();
+        return codec.encode("event", events.payloads(), payload);
     }
 
     @Override
@@ -65,7 +67,7 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
             Mono<Version> sending = send(payload, recipients);
             // A condition would leave out the members that this node has not met yet.
             return isByCondition && !joining.hasKnownAll()
-                    ? topic.gate().pass(sending).onErrorResume(NotReadyException.class, alone -> sending)
+                    ? gate.pass(sending).onErrorResume(NotReadyException.class, alone -> sending)
                     : sending;
         });
     }
@@ -78,25 +80,23 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
                         "no member matches (" + recipients + "), so the event for topic '" + name() + "' was not sent");
             }
             Bytes value = EventCodec.value(names == null ? List.of() : names, encode(payload));
-            return topic.events().write(value);
+            return log.write(value);
         });
     }
 
     /** A node that is still meeting the members cannot tell that a name is wrong. */
     private boolean mayBeMember(String name) {
-        return !joining.hasKnownAll()
-                || members.named(name) != null
-                || topic.calls().loop().id().name().equals(name);
+        return !joining.hasKnownAll() || members.named(name) != null || self.equals(name);
     }
 
     @Override
     public Mono<Void> publishAll(Publisher<? extends T> payloads) {
-        return topic.events().writeAll(payloads, payload -> EventCodec.value(List.of(), encode(payload)));
+        return log.writeAll(payloads, payload -> EventCodec.value(List.of(), encode(payload)));
     }
 
     @Override
     public Flux<Event<T>> events() {
-        return Flux.defer(() -> from(position(/* fromKept= */ false)));
+        return Flux.defer(() -> from(log.position(/* fromKept= */ false)));
     }
 
     @Override
@@ -109,19 +109,15 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
                         throw new IllegalStateException("a resumable stream of topic '" + name()
                                 + "' has one subscriber at a time; call resumable() for each");
                     }
-                    return Objects.requireNonNull(
-                            position.updateAndGet(known -> known == null ? position(/* fromKept= */ false) : known));
+                    return Objects.requireNonNull(position.updateAndGet(
+                            known -> known == null ? log.position(/* fromKept= */ false) : known));
                 },
                 this::from,
                 last -> isSubscribed.set(false));
     }
 
-    private EventPosition position(boolean fromKept) {
-        return topic.events().feed().position(topic.calls().loop().now(), fromKept);
-    }
-
     private Flux<Event<T>> from(EventPosition position) {
-        return topic.events().feed().flux(this::read, position);
+        return log.flux(this::read, position);
     }
 
     @Override
@@ -130,24 +126,24 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
             if (event instanceof Event.Received<T> received) {
                 sink.next(received.payload());
             } else if (event instanceof Event.Missed<T> missed) {
-                topic.events().warnOf(missed);
+                log.warnOf(missed);
             }
         });
     }
 
     @Override
     public Flux<Event<T>> replay() {
-        return Flux.defer(() -> ready().thenMany(from(position(/* fromKept= */ true))));
+        return Flux.defer(() -> ready().thenMany(from(log.position(/* fromKept= */ true))));
     }
 
     /** The element for an event; null if it is for other members. */
     private @Nullable Event<T> read(NodeId sender, long number, Entry entry) {
         Bytes value = Objects.requireNonNull(entry.value(), "it has not expired");
-        if (!EventCodec.isFor(topic.calls().loop().id().name(), value)) {
+        if (!EventCodec.isFor(self, value)) {
             return null;
         }
         Instant time = Instant.ofEpochMilli(entry.writtenMillis());
-        T payload = topic.codec().valueIfReadable(entry);
+        T payload = codec.valueIfReadable(entry);
         return payload == null
                 ? new Event.Unreadable<>(EventCodec.payloadOf(value), sender, number, time)
                 : new Event.Received<>(payload, sender, number, time);
@@ -166,7 +162,7 @@ public record LocalEvents<T>(LocalTopic<byte[], T> topic, Members members, Joini
     @Override
     public Mono<Mode> switchTo(Mode mode, Scope scope) {
         return Mono.defer(() -> {
-            checkSpeed(topic.spec(), mode);
+            EventLog.checkSpeed(name(), codec.parts(), mode);
             return topic.switchTo(mode, scope);
         });
     }

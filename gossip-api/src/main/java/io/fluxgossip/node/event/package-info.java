@@ -1,4 +1,4 @@
-/** Open event topics, and the calls that open topics of all kinds share. */
+/** Event topics: publishing, and the position of each subscriber. */
 @NullMarked
 package io.fluxgossip.node.event;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 
-/** Determines the health of a node after each input. Written within the loop, read from any thread. */
+/** Determines the health of a node when it is reviewed. Written within the loop, read from any thread. */
 public final class HealthMonitor {
 
     /** Local health score from which on this node is reported as slow: missed answers minus received ones. */
@@ -43,6 +43,7 @@ public final class HealthMonitor {
     private boolean abandoned;
 
     private boolean leaving;
+    private boolean isOutOfMemory;
     private boolean renews = true;
     private boolean keeps = true;
 
@@ -80,13 +81,18 @@ public final class HealthMonitor {
         keeps = itIs;
     }
 
+    /** Returns whether topics have filled or freed their budget since the last review. Called within the loop. */
+    public boolean isMemoryOutdated() {
+        return memory.isNearlyFull() != isOutOfMemory;
+    }
+
     /**
-     * At the end of an input.
+     * Reviews the health. Called within the loop.
      *
      * @param namesake another node that is up with this node's name; null if there is none
      */
     public void judge(long nowMillis, int localHealth, boolean clockIsWrong, @Nullable MemberState namesake) {
-        boolean isOutOfMemory = memory.isNearlyFull();
+        isOutOfMemory = memory.isNearlyFull();
         Members.Census census = members.census();
         met |= census.present() > 0;
         abandoned = census.present() == 0 && (abandoned || (met && census.failed() > 0));
@@ -103,9 +109,8 @@ public final class HealthMonitor {
                     && namesake == null
                     && !isSuspicious
                     && (isAlone || (localHealth < SLOW_NODE_SCORE && !clockIsWrong));
-            List<String> faults = isWell
-                    ? List.of()
-                    : faults(isAlone, isSuspicious, isOutOfMemory, localHealth, clockIsWrong, namesake);
+            List<String> faults =
+                    isWell ? List.of() : faults(isAlone, isSuspicious, localHealth, clockIsWrong, namesake);
             tell(isAlone, faults, nowMillis);
         }
     }
@@ -113,7 +118,6 @@ public final class HealthMonitor {
     private List<String> faults(
             boolean isAlone,
             boolean isSuspicious,
-            boolean isOutOfMemory,
             int localHealth,
             boolean clockIsWrong,
             @Nullable MemberState namesake) {

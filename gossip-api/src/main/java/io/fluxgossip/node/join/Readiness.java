@@ -4,6 +4,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Connections;
+import io.fluxgossip.node.connection.ExchangeObserver;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Inquiries;
@@ -28,7 +29,7 @@ import java.util.function.Predicate;
  * Determines when this node holds what every connected member held when a topic was opened. Regular exchanges show and
  * fetch most of that. Members are asked for the rest when a caller waits for the topic. Used within the loop.
  */
-public final class Readiness implements Session.Observer {
+public final class Readiness implements ExchangeObserver {
 
     private static final long REVIEW_MILLIS = 10;
 

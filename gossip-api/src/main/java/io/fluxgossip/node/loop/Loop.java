@@ -20,8 +20,10 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Runs the core of a node: inputs one after the other, and the effects of each before the next one. Code of the
- * application never runs here, but on the scheduler for subscribers, which this class provides.
+ * Runs the inputs of a node's core, and provides the node's clock, timers and threads.
+ *
+ * <p>Invariant: one task runs "within the loop" at a time, in the order of submission. The loop has no thread: see
+ * {@link SerialLoop}. Code of the application never runs within it, but on {@link #delivery()}.
  */
 public final class Loop {
 
@@ -48,6 +50,9 @@ public final class Loop {
     private Effect.@Nullable Handler effects;
 
     private volatile boolean closed;
+
+    /** Whether a task since the last review was more than an update. Used within the loop. */
+    private boolean isReviewDue;
 
     /** Whether users may write. */
     private volatile boolean writable = true;
@@ -141,24 +146,50 @@ public final class Loop {
 
     // Inputs
 
-    /** Runs within the loop, also when the node is closed. */
+    /** Runs a task within the loop, also when the node is closed. */
     public void run(Runnable task) {
-        loop.run(task);
+        loop.run(() -> {
+            isReviewDue = true;
+            task.run();
+        });
     }
 
-    /** Runs within the loop, unless the node is closed. */
-    public void submit(Runnable input) {
+    /** Runs a task within the loop, unless the node is closed. */
+    public void submit(Runnable task) {
         loop.run(() -> {
             if (!closed) {
+                isReviewDue = true;
                 before.run();
-                input.run();
+                task.run();
             }
         });
     }
 
-    /** An input whose effects are carried out. */
+    /** Runs an input of the core with the current time, and performs its effects, unless the node is closed. */
     public void input(LongFunction<List<Effect>> input) {
         submit(() -> carryOut(input.apply(now())));
+    }
+
+    /** Runs an input like {@link #input}, but without a review afterwards, since the input only moves entries. */
+    public void update(LongFunction<List<Effect>> input) {
+        loop.run(() -> {
+            if (!closed) {
+                before.run();
+                carryOut(input.apply(now()));
+            }
+        });
+    }
+
+    /** Asks for a review after this turn, for an update that has changed more than entries. Called within the loop. */
+    public void requestReview() {
+        isReviewDue = true;
+    }
+
+    /** Returns whether membership and health may have changed since the last call. Called within the loop. */
+    public boolean takeReview() {
+        boolean wasDue = isReviewDue;
+        isReviewDue = false;
+        return wasDue;
     }
 
     /** Runs after a while, on a thread of the timers, unless the node is closed by then. */
@@ -170,7 +201,7 @@ public final class Loop {
         }
     }
 
-    /** Within the loop. */
+    /** Performs effects in their order. One that fails does not stop the others. Called within the loop. */
     public void carryOut(List<Effect> some) {
         Effect.Handler handler = Objects.requireNonNull(effects, "effects have a handler before there are any");
         for (Effect effect : some) {
@@ -189,7 +220,7 @@ public final class Loop {
      * subscriber can delay it: nothing of the user's may be downstream.
      */
     public <T> Mono<T> internalCall(Callable<T> question) {
-        return Mono.create(sink -> loop.run(() -> {
+        return Mono.create(sink -> run(() -> {
             try {
                 sink.success(answer(question));
             } catch (Throwable refused) {
@@ -198,17 +229,18 @@ public final class Loop {
         }));
     }
 
-    /** Asks the core on behalf of the user; see {@link Call} for the thread on which the answer is emitted. */
+    /** Asks the core on behalf of the application; see {@link Call} for the thread on which the answer is emitted. */
     public <T> Mono<T> call(Callable<T> question) {
-        return call(question, 1);
+        return update(reviewed(question), 1);
     }
 
     /**
-     * Asks the core with a call that takes so many places among the {@link WaitingCalls}.
+     * Asks the core like {@link #call}, but without a review afterwards.
      *
-     * @param places 0 for a step of work that was accepted before, which is never refused or delayed
+     * @param places the share of the {@link WaitingCalls} that the call takes; 0 for a step of work that was accepted
+     *     before, which is never refused or delayed
      */
-    public <T> Mono<T> call(Callable<T> question, int places) {
+    public <T> Mono<T> update(Callable<T> question, int places) {
         return Mono.create(sink -> {
             if (!waitingCalls.enter(places, mayBlock())) {
                 sink.error(WaitingCalls.refusal("node " + id));
@@ -226,7 +258,14 @@ public final class Loop {
 
     /** Asks the core on behalf of a subscriber, which is called on the delivery scheduler. It is never refused. */
     public <T> Mono<T> callForSubscriber(Callable<T> question) {
-        return Mono.create(sink -> ask(new Call<>(() -> answer(question), sink, delivery)));
+        return Mono.create(sink -> ask(new Call<>(() -> answer(reviewed(question)), sink, delivery)));
+    }
+
+    private <T> Callable<T> reviewed(Callable<T> question) {
+        return () -> {
+            isReviewDue = true;
+            return question.call();
+        };
     }
 
     private void ask(Call<?> call) {
@@ -244,7 +283,7 @@ public final class Loop {
 
     /** No input is taken any more; {@code last} runs after those that were, within the loop. */
     public void close(Runnable last) {
-        loop.run(() -> {
+        run(() -> {
             closed = true;
             last.run();
         });

@@ -5,8 +5,10 @@ import io.fluxgossip.Agreement;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.stream.Latest;
 import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Inquiry;
 import java.time.Duration;
@@ -27,7 +29,9 @@ public final class AgreementFeed {
     private static final long TICK_MILLIS = 1_000;
 
     private final Loop loop;
-    private final TopicCalls calls;
+    private final GossipCore core;
+    private final Pipeline.Inlet inlet;
+    private final String topic;
     private final Joining joining;
     private final Quorums quorums;
     private final Subscribers subscribers;
@@ -42,9 +46,12 @@ public final class AgreementFeed {
     /** @param atMillis makes a report differ from an earlier one with the same counts */
     private record Report(Effect.Agreed counts, long atMillis) {}
 
-    public AgreementFeed(Loop loop, TopicCalls calls, Joining joining, Quorums quorums) {
+    public AgreementFeed(
+            Loop loop, GossipCore core, Pipeline.Inlet inlet, String topic, Joining joining, Quorums quorums) {
         this.loop = loop;
-        this.calls = calls;
+        this.core = core;
+        this.inlet = inlet;
+        this.topic = topic;
         this.joining = joining;
         this.quorums = quorums;
         this.subscribers = new Subscribers(loop.timers(), loop.delivery());
@@ -55,15 +62,20 @@ public final class AgreementFeed {
     Flux<Agreement> flux() {
         Flux<Report> watched = Flux.defer(() -> {
             if (watching.getAndIncrement() == 0) {
-                calls.watch(this::isWatched);
+                informCore();
             }
             return reports().doFinally(end -> {
                 if (watching.decrementAndGet() == 0) {
-                    calls.watch(this::isWatched);
+                    informCore();
                 }
             });
         });
         return joining.whenAllAreKnown().onErrorComplete().thenMany(watched).map(report -> agreement(report.counts()));
+    }
+
+    /** The first subscriber has come, or the last one has left. */
+    private void informCore() {
+        inlet.input(now -> core.watch(now, topic, isWatched()));
     }
 
     private Flux<Report> reports() {
@@ -122,7 +134,7 @@ public final class AgreementFeed {
     private void tick() {
         ticking = false;
         Report now = latest;
-        if (now != null && !calls.isClosed() && !agreement(now.counts()).isComplete()) {
+        if (now != null && !inlet.isClosed() && !agreement(now.counts()).isComplete()) {
             changed(now.counts());
         }
     }

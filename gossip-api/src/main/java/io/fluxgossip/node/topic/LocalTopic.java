@@ -13,18 +13,30 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.Watch;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.access.PutParts;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.event.EventLog;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.pipeline.BatchWriter;
+import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.stream.ChangeStreams;
 import io.fluxgossip.node.stream.Latest;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.node.view.ViewEngine;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
@@ -35,27 +47,39 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.util.Logger;
 import reactor.util.Loggers;
+import reactor.util.retry.Retry;
 
-/** The implementation of {@link Topic}: reads use the store directly, writes run in the loop. */
+/**
+ * The implementation of {@link Topic}. A write is encoded here and enters the {@link Pipeline}; a read uses the store
+ * directly; updates come back through {@link #changed} and go to the streams.
+ *
+ * <p>Invariant: codecs and functions of the application run on the caller's or a subscriber's thread, never within the
+ * loop.
+ */
 public final class LocalTopic<K, V> implements Topic<K, V> {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    private final TopicCalls calls;
-    private final TopicLifecycle lifecycle;
+    private final Loop loop;
+    private final GossipCore core;
+    private final Pipeline.Inlet inlet;
+    private final Lifecycle lifecycle;
     private final WriteReceipts receipts;
     private final TopicSpec<K, V> spec;
     private final EntryCodec<K, V> codec;
-    private final TopicWrites<K, V> writes;
     private final Replica replica;
 
     /** The store that readers see: the replica, or one that is merged from it. */
@@ -71,6 +95,12 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private final Subscribers switches;
     private final Subscribers windows;
     private final AgreementFeed agreement;
+
+    /** Fails when the topic is closed, which ends the calls that wait for something. */
+    private final Sinks.Empty<Void> closed = Sinks.empty();
+
+    private final Mono<Void> ready;
+    private final Mono<Void> leave;
     private volatile Mode mode;
     private volatile Duration window = Duration.ZERO;
     private volatile int unreached;
@@ -79,14 +109,26 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private volatile DoubleSupplier duplicateShare = () -> 0;
 
     /**
-     * A topic that is about to be opened.
+     * How a topic begins and ends.
+     *
+     * @param content fills the replica before the topic is opened; null if the storage has nothing of it
+     * @param gate opens when the topic is ready
+     * @param ready completes then
+     * @param leave hands the entries over, and closes the topic
+     */
+    public record Lifecycle(@Nullable JournalContent content, ReadyGate gate, Mono<Void> ready, Mono<Void> leave) {}
+
+    /**
+     * Creates a topic that is about to be opened.
      *
      * @param merged what its entries are merged to; null if each is a value by itself
      * @param times measures how long writes take; null if nobody wants to know
      */
     public LocalTopic(
-            TopicCalls calls,
-            TopicLifecycle lifecycle,
+            Loop loop,
+            GossipCore core,
+            Pipeline.Inlet inlet,
+            Lifecycle lifecycle,
             WriteReceipts receipts,
             AgreementFeed agreement,
             ViewEngine views,
@@ -94,26 +136,26 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             Replica replica,
             @Nullable MergedTopic merged,
             @Nullable SpreadTimes times) {
-        Loop loop = calls.loop();
-        this.calls = calls;
+        this.loop = loop;
+        this.core = core;
+        this.inlet = inlet;
         this.lifecycle = lifecycle;
+        this.ready = untilClosed(lifecycle.ready()).cache();
+        this.leave = Mono.fromRunnable(inlet::close).then(lifecycle.leave()).cache();
         this.receipts = receipts;
         this.agreement = agreement;
         this.spec = spec;
         this.replica = replica;
         this.times = times;
         this.codec = new EntryCodec<>(spec, loop::now);
-        this.cells = merged == null ? null : new MergedCells<>(loop, calls, codec, merged, this::mode);
+        this.cells = merged == null ? null : new MergedCells<>(loop, core, inlet, codec, merged, this::mode);
         this.events = replica.holdsEvents()
-                ? new EventLog(calls, codec, replica, spec.config().limits())
+                ? new EventLog(loop, inlet, codec, replica, spec.config().limits())
                 : null;
         this.store = merged == null ? replica : merged.store();
-        this.writes = new TopicWrites<>(
-                calls, codec, replica, lifecycle.gate(), spec.config().limits().maxEntryBytes());
         this.mode = spec.config().mode();
         this.streams = new ChangeStreams<>(store, codec, merged != null, loop);
-        this.whole =
-                new WholeTopic<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, lifecycle.ready());
+        this.whole = new WholeTopic<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, ready);
         this.switches = new Subscribers(loop.timers(), loop.delivery());
         this.windows = new Subscribers(loop.timers(), loop.delivery());
     }
@@ -139,8 +181,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return lifecycle.gate();
     }
 
-    public TopicCalls calls() {
-        return calls;
+    public Pipeline.Inlet inlet() {
+        return inlet;
     }
 
     public EntryCodec<K, V> codec() {
@@ -165,35 +207,93 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         gate().open();
     }
 
+    // Writes
+
     @Override
     public Mono<Version> put(K key, V value) {
         return put(key, value, Put.plain());
     }
 
     @Override
-    public Mono<Version> put(K key, V value, Put how) {
-        return writes.put(key, value, how, this::whenHeldBy);
+    public Mono<Version> put(K key, V value, Put options) {
+        PutParts how = Access.parts(options, PutParts.class);
+        Mono<Version> write = Mono.defer(() -> inlet.write(codec.write(key, value, how.lease(), how.condition())));
+        Mono<Version> applied = how.condition() == null ? write : gate().pass(write);
+        Ack wanted = how.heldBy();
+        return wanted == null
+                ? applied
+                : applied.flatMap(version -> whenHeldBy(version, wanted, how.heldWithin()))
+                        .map(Held::version);
     }
 
     @Override
     public Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
-        return writes.putAll(entries);
+        return BatchWriter.<Map.Entry<K, V>, PendingWrite>write(entries, codec::write, inlet::writeAll, limits());
     }
 
     @Override
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
-        return writes.update(key, change);
+        return gate().pass(Conflicts.retried(Mono.defer(() -> updateOnce(codec.encodeKey(key), change))));
+    }
+
+    private Mono<Version> updateOnce(Bytes key, Function<@Nullable V, @Nullable V> change) {
+        Entry held = replica.get(key);
+        V now = held == null || !held.isShown() ? null : codec.value(held);
+        V next = change.apply(now);
+        if (now == null && next == null) {
+            return Mono.empty();
+        }
+        Predicate<@Nullable Entry> isUnchanged = isStill(held);
+        Bytes value = next == null ? null : codec.encodeValue(key, next);
+        return inlet.write(
+                now == null || value == null
+                        ? new PendingWrite(
+                                key, value, value == null ? null : codec.parts().lease(), isUnchanged)
+                        : PendingWrite.thatKeepsLease(key, value, isUnchanged));
+    }
+
+    /** Tests that nothing was written to the key since it was read, and that its value has not ended either. */
+    private static Predicate<@Nullable Entry> isStill(@Nullable Entry read) {
+        return read == null
+                ? Objects::isNull
+                : held -> held != null && held.version().equals(read.version()) && held.isShown() == read.isShown();
     }
 
     @Override
     public Mono<Version> remove(K key) {
-        return writes.remove(key, null);
+        return Mono.defer(() -> inlet.write(new PendingWrite(codec.encodeKey(key), null)));
     }
 
     @Override
-    public Mono<Version> remove(K key, Version expected) {
-        return writes.remove(key, expected);
+    public Mono<Version> remove(K key, @Nullable Version expected) {
+        if (expected == null) {
+            return remove(key);
+        }
+        Predicate<@Nullable Entry> condition = Put.isLast(expected);
+        return gate().pass(
+                        Mono.defer(() -> inlet.write(new PendingWrite(codec.encodeKey(key), null, null, condition))));
     }
+
+    @Override
+    public Mono<Void> mirror(Publisher<Diff<K, V>> source) {
+        Mirror<K, V> mirror = new Mirror<>(replica, codec);
+        Mono<Void> mirroring = gate().pass(Mono.empty())
+                .retryWhen(Retry.indefinitely().filter(NotReadyException.class::isInstance))
+                .thenMany(Objects.requireNonNull(source, "source"))
+                .concatMap(diff -> writeAll(mirror.writesFor(diff)), 0)
+                .then();
+        return untilClosed(mirroring).or(receipts.whenNodeIsClosed());
+    }
+
+    private Mono<Void> writeAll(List<PendingWrite> writes) {
+        return BatchWriter.write(Flux.fromIterable(writes), Function.identity(), inlet::writeAll, limits());
+    }
+
+    private Limits limits() {
+        return spec.config().limits();
+    }
+
+    // Reads, acknowledgements and streams
 
     @Override
     public @Nullable V get(K key) {
@@ -206,33 +306,38 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Version> await(Version version) {
-        return lifecycle.untilClosed(receipts.await(replica, version));
+        return untilClosed(receipts.await(replica, version));
     }
 
     @Override
     public Mono<Held> whenHeldBy(Version version, Ack wanted, Duration within) {
-        return lifecycle.untilClosed(receipts.whenHeldBy(version, wanted, within, await(version)));
+        return untilClosed(receipts.whenHeldBy(version, wanted, within, await(version)));
     }
 
     @Override
     public Flux<Explanation> explain(Version version) {
         return receipts.explain(version, receipts.await(replica, version), mode().interval())
-                .takeUntilOther(lifecycle.whenClosed());
+                .takeUntilOther(closed.asMono());
     }
 
     @Override
     public Mono<Void> ready() {
-        return lifecycle.ready();
+        return ready;
     }
 
     @Override
     public Mono<Void> leave() {
-        return lifecycle.leave();
+        return leave;
+    }
+
+    /** Fails a call that waits with a {@link TopicClosedException} when the topic is closed. */
+    private <T> Mono<T> untilClosed(Mono<T> awaited) {
+        return awaited.or(closed.asMono().publishOn(loop.delivery()).then(Mono.never()));
     }
 
     /** Whether it is closed, or being closed. */
     public boolean isClosed() {
-        return calls.isClosed();
+        return inlet.isClosed();
     }
 
     @Override
@@ -300,13 +405,6 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return whole.convergedView(Objects.requireNonNull(who, "who"));
     }
 
-    @Override
-    public Mono<Void> mirror(Publisher<Diff<K, V>> source) {
-        return lifecycle
-                .untilClosed(writes.mirror(Objects.requireNonNull(source, "source")))
-                .or(receipts.whenNodeIsClosed());
-    }
-
     /** Returns the age of the oldest change whose confirmation a subscriber is waiting for. */
     public double behindMillis() {
         return Math.max(whole.lagMillis(), agreement.lagMillis());
@@ -329,15 +427,28 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Mode> switchTo(Mode next, Scope scope) {
-        return calls.switchTo(next, scope);
+        return changeMode(now -> core.switchTo(now, name(), next, scope));
     }
 
     @Override
     public Mono<Mode> resetMode(Scope scope) {
-        return calls.resetMode(Objects.requireNonNull(scope, "scope"));
+        Objects.requireNonNull(scope, "scope");
+        return changeMode(now -> core.resetMode(now, name(), scope));
     }
 
-    /** Within the loop: the store shows it already. */
+    /** Emits the previous mode. */
+    private Mono<Mode> changeMode(LongFunction<List<Effect>> input) {
+        Callable<Mode> change = () -> {
+            Mode previous = core.mode(name());
+            loop.carryOut(input.apply(loop.now()));
+            return previous;
+        };
+        return inlet.call(change, 1);
+    }
+
+    // Called within the loop
+
+    /** Passes updates to the streams of this topic. The store shows them already. */
     public void changed(List<Update> updates) {
         agreement.topicChanged();
         if (events != null) {
@@ -359,7 +470,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return windows.flux(subscriber -> new Latest<>(subscriber, windows, () -> window));
     }
 
-    /** Within the loop. */
+    /** The adaptive mode gathers writes for another time. */
     public void windowChanged(Duration to) {
         window = to;
         windows.changed();
@@ -369,7 +480,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return window.toMillis();
     }
 
-    /** Within the loop. */
+    /** Sets the number of members that pushes cannot reach. */
     public void unreached(int members) {
         unreached = members;
     }
@@ -378,12 +489,12 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return unreached;
     }
 
-    /** Within the loop. */
+    /** The topic uses this mode from here on. */
     public void switched(Mode to) {
         if (!to.equals(spec.config().mode())) {
             LOG.info(
                     "{}: topic '{}' uses {}, since a switch overrides the {} of its spec; resetMode ends that",
-                    calls.loop().id().name(),
+                    loop.id().name(),
                     name(),
                     to,
                     spec.config().mode());
@@ -421,16 +532,16 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         if (events != null) {
             events.close(new TopicClosedException(name()));
         }
-        lifecycle.close(name());
+        closed.tryEmitError(new TopicClosedException(name()));
     }
 
-    /** Within the loop: the core knows it. */
+    /** The core has opened the topic in this mode. */
     public void opened(Mode as, DoubleSupplier duplicates) {
         switched(as);
         windowChanged(as.window());
         duplicateShare = duplicates;
         if (events != null) {
-            lifecycle.ready().onErrorComplete().subscribe();
+            ready.onErrorComplete().subscribe();
         }
         if (cells != null) {
             streams.changed(cells.opened(replica));

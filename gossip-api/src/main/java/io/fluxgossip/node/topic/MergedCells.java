@@ -7,7 +7,11 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.MergedStore;
@@ -38,14 +42,22 @@ public final class MergedCells<K, V> {
     private static final int ROUNDS = 5;
 
     private final Loop loop;
-    private final TopicCalls calls;
+    private final GossipCore core;
+    private final Pipeline.Inlet inlet;
     private final EntryCodec<K, V> codec;
     private final MergedTopic topic;
     private final Supplier<Mode> mode;
 
-    MergedCells(Loop loop, TopicCalls calls, EntryCodec<K, V> codec, MergedTopic topic, Supplier<Mode> mode) {
+    MergedCells(
+            Loop loop,
+            GossipCore core,
+            Pipeline.Inlet inlet,
+            EntryCodec<K, V> codec,
+            MergedTopic topic,
+            Supplier<Mode> mode) {
         this.loop = loop;
-        this.calls = calls;
+        this.core = core;
+        this.inlet = inlet;
         this.codec = codec;
         this.topic = topic;
         this.mode = mode;
@@ -84,7 +96,7 @@ public final class MergedCells<K, V> {
     private Mono<Version> write(K key, int valueBytes, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> cell) {
         return Mono.defer(() -> {
             Bytes bytes = codec.encodeKey(key);
-            return calls.write(() -> cell.apply(topic, bytes), bytes.size() + valueBytes);
+            return inlet.write(() -> cell.apply(topic, bytes), bytes.size() + valueBytes);
         });
     }
 
@@ -105,11 +117,11 @@ public final class MergedCells<K, V> {
 
     /** Replaces what is there by what a function makes of it; see {@link MergingTopic#update}. */
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable Bytes> change) {
-        return TopicWrites.untilNothingComesBetween(Mono.defer(() -> {
+        return Conflicts.retried(Mono.defer(() -> {
             Bytes bytes = codec.encodeKey(key);
             Entry seen = store().get(bytes);
             Bytes next = change.apply(seen == null || !seen.isShown() ? null : codec.value(seen));
-            return calls.write(
+            return inlet.write(
                     () -> {
                         Entry now = store().get(bytes);
                         if (!Objects.equals(now, seen)) {
@@ -131,12 +143,24 @@ public final class MergedCells<K, V> {
     }
 
     private void keepUp() {
-        if (!calls.isClosed()) {
+        if (!inlet.isClosed()) {
             List<PendingWrite> due = topic.due(loop.now(), spreadMillis());
-            long written = due.stream().filter(calls::writeOwn).count();
-            calls.end(topic.over());
+            long written = due.stream().filter(this::writeOwn).count();
+            List<Entry> ended = topic.over();
+            if (!ended.isEmpty()) {
+                inlet.input(now -> core.end(now, codec.topic(), ended));
+            }
             loop.later(() -> loop.submit(this::keepUp), written >= MergedTopic.MAX_DUE ? TURN_MILLIS : UPKEEP_MILLIS);
         }
+    }
+
+    /** Applies a write that the application has not asked for; returns false, and logs, if it is refused. */
+    private boolean writeOwn(PendingWrite pending) {
+        WriteRefusedException refusal = inlet.applyAll(List.of(pending)).refusal();
+        if (refusal != null) {
+            codec.log().refused(refusal.getMessage());
+        }
+        return refusal == null;
     }
 
     /** How long a write takes at most to be everywhere, where nothing is cut off. */

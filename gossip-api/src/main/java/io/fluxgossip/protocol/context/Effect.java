@@ -33,6 +33,23 @@ public sealed interface Effect {
 
         void changed(Changed changed);
 
+        void report(Report report);
+    }
+
+    /** An effect that only informs the node of something: a member has changed, a write is confirmed. */
+    sealed interface Report extends Effect {
+
+        void passTo(Listener listener);
+
+        @Override
+        default void on(Handler handler) {
+            handler.report(this);
+        }
+    }
+
+    /** Receives each kind of {@link Report}. */
+    interface Listener {
+
         void memberChanged(MemberChanged changed);
 
         void agreed(Agreed agreed);
@@ -129,10 +146,10 @@ public sealed interface Effect {
      *
      * @param before null of one that was not known
      */
-    record MemberChanged(MemberState now, @Nullable MemberState before) implements Effect {
+    record MemberChanged(MemberState now, @Nullable MemberState before) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.memberChanged(this);
+        public void passTo(Listener listener) {
+            listener.memberChanged(this);
         }
     }
 
@@ -144,34 +161,34 @@ public sealed interface Effect {
      * @param holding how many of them are known to have held this very state
      * @param sinceMillis when this node came to hold it
      */
-    record Agreed(String topic, int members, int holding, long sinceMillis) implements Effect {
+    record Agreed(String topic, int members, int holding, long sinceMillis) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.agreed(this);
+        public void passTo(Listener listener) {
+            listener.agreed(this);
         }
     }
 
     /** A member that has failed or left long ago is not remembered any more. */
-    record Forgotten(NodeId member) implements Effect {
+    record Forgotten(NodeId member) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.forgotten(this);
+        public void passTo(Listener listener) {
+            listener.forgotten(this);
         }
     }
 
     /** A topic has another mode now. */
-    record Switched(String topic, Mode mode, Mode previous) implements Effect {
+    record Switched(String topic, Mode mode, Mode previous) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.switched(this);
+        public void passTo(Listener listener) {
+            listener.switched(this);
         }
     }
 
     /** The window of a topic's own writes has this length from here on. */
-    record WindowChanged(String topic, long windowMillis) implements Effect {
+    record WindowChanged(String topic, long windowMillis) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.windowChanged(this);
+        public void passTo(Listener listener) {
+            listener.windowChanged(this);
         }
     }
 
@@ -181,10 +198,10 @@ public sealed interface Effect {
      * @param members how many; 0 when all are reached again
      * @param one of them, empty if there is none
      */
-    record Unreached(String topic, int members, String one) implements Effect {
+    record Unreached(String topic, int members, String one) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.unreached(this);
+        public void passTo(Listener listener) {
+            listener.unreached(this);
         }
     }
 
@@ -193,26 +210,26 @@ public sealed interface Effect {
      *
      * @param ticket the result applies to the calls with this ticket and with lower ones
      */
-    record Inquired(NodeId member, String topic, Inquiry inquiry, long ticket, Receipt receipt) implements Effect {
+    record Inquired(NodeId member, String topic, Inquiry inquiry, long ticket, Receipt receipt) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.inquired(this);
+        public void passTo(Listener listener) {
+            listener.inquired(this);
         }
     }
 
     /** A member has answered whether it holds this write, after {@link GossipCore#seek}. */
-    record Received(NodeId member, String topic, Version version, Receipt receipt) implements Effect {
+    record Received(NodeId member, String topic, Version version, Receipt receipt) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.received(this);
+        public void passTo(Listener listener) {
+            listener.received(this);
         }
     }
 
     /** Something that a peer sent was not taken. */
-    record Refused(NodeId peer, String reason) implements Effect {
+    record Refused(NodeId peer, String reason) implements Report {
         @Override
-        public void on(Handler handler) {
-            handler.refused(this);
+        public void passTo(Listener listener) {
+            listener.refused(this);
         }
     }
 }

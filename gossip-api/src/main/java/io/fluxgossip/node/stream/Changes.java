@@ -1,4 +1,4 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.stream;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Topic;
@@ -6,9 +6,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.stream.ChangeFeed;
-import io.fluxgossip.node.stream.KeyedSubscription;
-import io.fluxgossip.node.stream.StartingState;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Objects;
 import java.util.function.Predicate;

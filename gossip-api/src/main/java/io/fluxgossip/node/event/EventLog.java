@@ -1,4 +1,4 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.event;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
@@ -10,10 +10,13 @@ import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.loop.WaitingCalls;
-import io.fluxgossip.node.stream.EventFeed;
+import io.fluxgossip.node.pipeline.BatchWriter;
+import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.event.Senders;
@@ -27,17 +30,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * The events of an open {@link EventTopic}: numbers and writes those of this node, and passes all to subscribers.
- * Events without room wait, in the order in which they were published.
+ * The events of an open {@link EventTopic}: numbers and writes those of this node, and wakes the subscribers, which
+ * read them from the store.
+ *
+ * <p>Invariant: the events of this node are written in the order in which they were published, also if they wait for
+ * room.
  */
 public final class EventLog {
 
@@ -54,30 +62,34 @@ public final class EventLog {
     /** An event that is only exchanged reaches all members after this number of intervals. */
     private static final int ROUNDS = 5;
 
-    private final TopicCalls calls;
+    private final Loop loop;
+    private final Pipeline.Inlet inlet;
     private final EntryCodec<?, ?> codec;
     private final Replica replica;
     private final Limits limits;
     private final ThrottledLog losses;
-    private final EventFeed feed;
+    private final Subscribers subscribers;
+    private final LongAdder missed = new LongAdder();
     private final long createdMillis;
+
+    /** Null until the topic is open. */
+    private volatile @Nullable Senders senders;
 
     // Within the loop:
 
-    private @Nullable Senders senders;
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private boolean writing;
     private boolean isReviewArmed;
 
-    EventLog(TopicCalls calls, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
-        Loop loop = calls.loop();
-        this.calls = calls;
+    public EventLog(Loop loop, Pipeline.Inlet inlet, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
+        this.loop = loop;
+        this.inlet = inlet;
         this.codec = codec;
         this.replica = replica;
         this.limits = limits;
         this.losses = new ThrottledLog(loop::now, line -> LOG.warn("{}", line));
         this.createdMillis = loop.now();
-        this.feed = new EventFeed(replica, loop.timers(), loop.delivery());
+        this.subscribers = new Subscribers(loop.timers(), loop.delivery());
     }
 
     /** Events that are written one after the other. */
@@ -105,8 +117,15 @@ public final class EventLog {
         }
     }
 
+    /** Refuses a mode that is too slow for the time for which a topic keeps events. */
+    public static void checkSpeed(String topic, SpecParts<?, ?> spec, Mode mode) {
+        whyTooSlow(topic, spec, mode).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+    }
+
     /** Explains why a mode is too slow for the time for which a topic keeps events; empty if it is not. */
-    public static Optional<String> whyTooSlow(String topic, SpecParts<?, ?> spec, Mode mode) {
+    private static Optional<String> whyTooSlow(String topic, SpecParts<?, ?> spec, Mode mode) {
         Duration keep = Duration.ofMillis(
                 Objects.requireNonNull(spec.lease(), "events expire").ttlMillis());
         Duration needed = mode.pushes()
@@ -119,29 +138,41 @@ public final class EventLog {
     }
 
     /** From any thread: logs a loss that the subscriber's stream cannot show. */
-    public void warnOf(Event.Missed<?> missed) {
-        losses.write("a subscriber of payloads() has missed " + missed.count() + " events of " + missed.sender()
+    void warnOf(Event.Missed<?> loss) {
+        losses.write("a subscriber of payloads() has missed " + loss.count() + " events of " + loss.sender()
                 + " in topic '" + codec.topic() + "'; events() reports such losses");
     }
 
-    public EventFeed feed() {
-        return feed;
+    /**
+     * Returns the position of a subscriber that begins now.
+     *
+     * @param fromKept whether it begins with events that are still held
+     */
+    EventPosition position(boolean fromKept) {
+        long nowMillis = loop.now();
+        Senders known = senders;
+        return new EventPosition(known == null ? List.of() : known.all(), nowMillis, fromKept);
+    }
+
+    /** Emits the events from a position on, for one subscriber at a time. */
+    <T> Flux<Event<T>> flux(EventSubscription.Reader<T> read, EventPosition position) {
+        return subscribers.flux(subscriber ->
+                new EventSubscription<>(subscriber, subscribers, replica, () -> senders, missed, read, position));
     }
 
     /** Writes one event. It is refused if there is no room, and too many wait for room already. */
-    public Mono<Version> write(Bytes value) {
+    Mono<Version> write(Bytes value) {
         return write(List.of(value), WaitingCalls.placesFor(value.size()));
     }
 
     /** Writes events in their order, and emits the version of the last one. */
     private Mono<Version> write(List<Bytes> values, int places) {
-        return calls.observe(
+        return inlet.observe(
                 "gossip.publish",
-                calls.call(() -> begin(values, places), places).flatMap(this::whenWritten));
+                inlet.call(() -> begin(values, places), places).flatMap(this::whenWritten));
     }
 
     private Batch begin(List<Bytes> values, int places) {
-        Loop loop = calls.loop();
         Batch batch = new Batch(values, places, loop.now() + MAX_WAIT.toMillis() + GRACE_MILLIS);
         if (!waiting.isEmpty() || !goOn(batch)) {
             if (!loop.parkedCalls().enter(places, /* mayBlock= */ false)) {
@@ -158,13 +189,11 @@ public final class EventLog {
      *
      * @param encoder creates the value of an event
      */
-    public <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
-        return Mono.create(sink -> payloads.subscribe(
-                new Writes<T, Bytes>(encoder, batch -> write(batch, 0), limits.maxEntryBytes(), sink)));
+    <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
+        return BatchWriter.write(payloads, encoder, batch -> write(batch, 0), limits);
     }
 
     private Mono<Version> whenWritten(Batch batch) {
-        Loop loop = calls.loop();
         if (!batch.isOver && loop.timers() instanceof SteppedTime time && time.isStanding()) {
             time.runUntil(() -> batch.isOver, MAX_WAIT.plusMillis(GRACE_MILLIS));
         }
@@ -183,7 +212,7 @@ public final class EventLog {
             writes.add(new PendingWrite(known.nextKey(writes.size()), value, lease, null));
         }
         writing = true;
-        AllWritten written = calls.writeNow(writes);
+        AllWritten written = inlet.applyAll(writes);
         writing = false;
         for (int count = written.count(); count > 0; count--) {
             batch.left.remove();
@@ -201,12 +230,11 @@ public final class EventLog {
 
     private void remove(Batch batch) {
         if (waiting.remove(batch)) {
-            calls.loop().parkedCalls().leave(batch.places);
+            loop.parkedCalls().leave(batch.places);
         }
     }
 
     private void armReview() {
-        Loop loop = calls.loop();
         if (!isReviewArmed && !waiting.isEmpty()) {
             isReviewArmed = true;
             loop.later(
@@ -218,8 +246,7 @@ public final class EventLog {
     private void review() {
         isReviewArmed = false;
         writeWaiting();
-        while (!waiting.isEmpty()
-                && waiting.getFirst().untilMillis <= calls.loop().now()) {
+        while (!waiting.isEmpty() && waiting.getFirst().untilMillis <= loop.now()) {
             Batch late = waiting.getFirst();
             remove(late);
             late.fail(WriteRefusedException.noRoomForEvent(codec.topic(), limits.maxBytes(), MAX_WAIT));
@@ -230,19 +257,19 @@ public final class EventLog {
     // Within the loop
 
     public void opened(Senders known) {
-        senders = known;
         known.opened(createdMillis);
-        feed.opened(known);
+        senders = known;
+        subscribers.changed();
     }
 
     /** The topic is ready: events that arrive from here on are new. */
-    void ready() {
+    public void ready() {
         Objects.requireNonNull(senders, "the topic is open").ready();
     }
 
     /** Events have arrived or expired. */
-    void changed() {
-        feed.changed();
+    public void changed() {
+        subscribers.changed();
         writeWaiting();
     }
 
@@ -253,30 +280,30 @@ public final class EventLog {
     }
 
     /** The mode was switched, perhaps by a member that keeps events for longer than this one. */
-    void switched(Mode mode) {
+    public void switched(Mode mode) {
         whyTooSlow(codec.topic(), codec.parts(), mode)
                 .ifPresent(reason -> LOG.warn(
                         "{}: members may miss its events after a switch of the cluster: {}",
-                        calls.loop().id().name(),
+                        loop.id().name(),
                         reason));
     }
 
     /** Subscribers receive what is there, and complete. */
-    void end() {
-        feed.end();
+    public void end() {
+        subscribers.end();
     }
 
-    int subscribers() {
-        return feed.subscriberCount();
+    public int subscribers() {
+        return subscribers.size();
     }
 
     /** Number of events that subscribers have missed. */
-    long missed() {
-        return feed.missed();
+    public long missed() {
+        return missed.sum();
     }
 
     /** Events that wait for room are not sent any more. */
-    void close(Throwable reason) {
+    public void close(Throwable reason) {
         List<Batch> left = new ArrayList<>(waiting);
         left.forEach(this::remove);
         left.forEach(batch -> batch.fail(reason));

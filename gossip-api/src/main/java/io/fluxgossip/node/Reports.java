@@ -2,65 +2,26 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
-import io.fluxgossip.node.connection.Connections;
-import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/**
- * Performs the effects that the core returns: sends messages, notifies subscribers, sets timers. Used within the loop.
- */
-record EffectRunner(
-        Loop loop,
-        GossipCore core,
-        Connections connections,
+/** Passes the reports of the core to the parts of a node that they concern. Used within the loop. */
+record Reports(
+        NodeId self,
         LocalTopics topics,
-        DurableTopics durable,
         Members members,
+        Acknowledgements acknowledgements,
+        Inquiries inquiries,
         Meters meters)
-        implements Effect.Handler {
+        implements Effect.Listener {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
-
-    @Override
-    public void connect(Effect.Connect connect) {
-        connections.open(connect.peer(), connect.address());
-    }
-
-    @Override
-    public void disconnect(Effect.Disconnect disconnect) {
-        connections.release(disconnect.peer());
-    }
-
-    @Override
-    public void send(Effect.Send send) {
-        connections.with(send.peer(), session -> session.send(send.message()));
-    }
-
-    @Override
-    public void ask(Effect.Ask ask) {
-        connections.with(ask.peer(), session -> session.ask(ask.message(), Duration.ofMillis(ask.timeoutMillis())));
-    }
-
-    @Override
-    public void stream(Effect.Stream stream) {
-        connections.with(stream.peer(), session -> session.download(stream.message()));
-    }
-
-    @Override
-    public void arm(Effect.Arm arm) {
-        loop.later(() -> loop.input(now -> core.fired(now, arm.timer())), arm.delayMillis());
-    }
-
-    @Override
-    public void changed(Effect.Changed changed) {
-        durable.changed(changed);
-        topics.with(changed.topic(), topic -> topic.changed(changed.updates()));
-    }
 
     @Override
     public void switched(Effect.Switched switched) {
@@ -70,8 +31,8 @@ record EffectRunner(
     @Override
     public void memberChanged(Effect.MemberChanged changed) {
         Member member = members.changed(changed.now());
-        topics.acknowledgements().memberChanged(member);
-        topics.inquiries().memberChanged(member);
+        acknowledgements.memberChanged(member);
+        inquiries.memberChanged(member);
     }
 
     @Override
@@ -97,7 +58,7 @@ record EffectRunner(
                     "the topology of topic '{}' is not connected: pushes of {} do not reach {} members, {} among them;"
                             + " they receive updates by exchanges only",
                     unreached.topic(),
-                    loop.id(),
+                    self,
                     unreached.members(),
                     unreached.one());
         }
@@ -105,7 +66,7 @@ record EffectRunner(
 
     @Override
     public void received(Effect.Received received) {
-        topics.acknowledgements().received(received);
+        acknowledgements.received(received);
     }
 
     @Override
@@ -115,6 +76,6 @@ record EffectRunner(
 
     @Override
     public void inquired(Effect.Inquired inquired) {
-        topics.inquiries().received(inquired);
+        inquiries.received(inquired);
     }
 }

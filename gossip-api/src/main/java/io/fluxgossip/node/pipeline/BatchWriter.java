@@ -1,5 +1,6 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.pipeline;
 
+import io.fluxgossip.model.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -7,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Exceptions;
@@ -21,7 +23,7 @@ import reactor.util.context.Context;
  * Further entries are requested, and codecs called, on the threads of the publisher or of the answers, never within the
  * loop.
  */
-final class Writes<T, W> implements CoreSubscriber<T> {
+public final class BatchWriter<T, W> implements CoreSubscriber<T> {
 
     /** Entries that are asked for at once, and are written at once at most. */
     private static final int BATCH = Queues.SMALL_BUFFER_SIZE;
@@ -50,12 +52,21 @@ final class Writes<T, W> implements CoreSubscriber<T> {
     private int written;
 
     /**
-     * Writes until the publisher or a write ends.
+     * Writes until the publisher completes, or it or a write fails.
      *
      * @param encoder creates the write for one element
-     * @param writer writes several at once; completes when they are written
+     * @param writer applies a batch; completes when it is written
      */
-    Writes(
+    public static <T, W> Mono<Void> write(
+            Publisher<? extends T> elements,
+            Function<T, W> encoder,
+            Function<List<W>, ? extends Mono<?>> writer,
+            Limits limits) {
+        return Mono.create(
+                sink -> elements.subscribe(new BatchWriter<>(encoder, writer, limits.maxEntryBytes(), sink)));
+    }
+
+    private BatchWriter(
             Function<T, W> encoder,
             Function<List<W>, ? extends Mono<?>> writer,
             int maxEntryBytes,

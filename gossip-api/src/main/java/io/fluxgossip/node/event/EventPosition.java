@@ -1,4 +1,4 @@
-package io.fluxgossip.node.stream;
+package io.fluxgossip.node.event;
 
 import io.fluxgossip.protocol.event.Sender;
 import java.util.Collection;
@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * How far a subscriber has read the events of each sender. It can outlive a subscription, so that the next one
  * continues there.
  */
-public final class EventPosition {
+final class EventPosition {
 
     /** When the subscriber began, by the steady clock of the node. */
     private final long sinceMillis;

@@ -1,10 +1,9 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.stream;
 
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.node.stream.ConflatedSubscription;
-import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.codec;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
@@ -8,12 +8,15 @@ import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
+import io.fluxgossip.node.loop.RefusalLog;
+import io.fluxgossip.protocol.context.PendingWrite;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +26,29 @@ import org.jspecify.annotations.Nullable;
 public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog log) {
 
     /** Logs by this clock, in milliseconds. */
-    EntryCodec(TopicSpec<K, V> spec, LongSupplier clock) {
+    public EntryCodec(TopicSpec<K, V> spec, LongSupplier clock) {
         this(spec.name(), parts(spec), new RefusalLog(clock));
     }
 
     @SuppressWarnings("unchecked") // a spec has the parts of its own types
     private static <K, V> SpecParts<K, V> parts(TopicSpec<K, V> spec) {
         return Access.parts(spec, SpecParts.class);
+    }
+
+    /** Encodes a write of a row without options. */
+    public PendingWrite write(Map.Entry<K, V> row) {
+        return write(row.getKey(), row.getValue(), null, null);
+    }
+
+    /**
+     * Encodes a write.
+     *
+     * @param lease null for the lifetime of the topic
+     * @param condition null for none
+     */
+    public PendingWrite write(K key, V value, @Nullable Lease lease, @Nullable Predicate<@Nullable Entry> condition) {
+        Bytes bytes = encodeKey(key);
+        return new PendingWrite(bytes, encodeValue(bytes, value), lease == null ? parts.lease() : lease, condition);
     }
 
     public Bytes encodeKey(K key) {
@@ -44,7 +63,7 @@ public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog l
         return encode("value", parts.values(), value);
     }
 
-    /** The same; an error names the key. */
+    /** Encodes a value; an error names the key. */
     public Bytes encodeValue(Bytes key, V value) {
         return encode("value", parts.values(), value, key);
     }
@@ -65,31 +84,26 @@ public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog l
         }
     }
 
-    K key(Bytes bytes) {
-        return decode("key", parts.keys(), bytes, bytes);
+    public V value(Entry entry) {
+        return decode("value", parts.values(), bytesOf(entry), entry.key());
     }
 
-    V value(Entry entry) {
-        return decode(
-                "value",
-                parts.values(),
-                Objects.requireNonNull(entry.value(), "a tombstone has no value"),
-                entry.key());
+    private static Bytes bytesOf(Entry entry) {
+        return Objects.requireNonNull(entry.value(), "a tombstone has no value");
     }
 
     /** The key for a stream; null if it cannot be read and the stream goes on. */
-    @Nullable
-    K keyIfReadable(Bytes bytes) {
-        return ifReadable(() -> key(bytes));
+    public @Nullable K keyIfReadable(Bytes bytes) {
+        return ifReadable("key", parts.keys(), bytes, bytes);
     }
 
     /** The value for a stream; null if it cannot be read and the stream goes on. */
     public @Nullable V valueIfReadable(Entry entry) {
-        return ifReadable(() -> value(entry));
+        return ifReadable("value", parts.values(), bytesOf(entry), entry.key());
     }
 
     /** The values that can be read, by key. */
-    Map<K, V> decodeAll(Iterable<Entry> entries) {
+    public Map<K, V> decodeAll(Iterable<Entry> entries) {
         Map<K, V> decoded = new HashMap<>();
         for (Entry entry : entries) {
             K key = keyIfReadable(entry.key());
@@ -102,9 +116,9 @@ public record EntryCodec<K, V>(String topic, SpecParts<K, V> parts, RefusalLog l
     }
 
     /** An exception is about what was written, by a newer version perhaps; an error is about this JVM. */
-    private <T> @Nullable T ifReadable(Supplier<T> decoded) {
+    private <T> @Nullable T ifReadable(String what, Codec<T> codec, Bytes bytes, Bytes key) {
         try {
-            return decoded.get();
+            return decode(what, codec, bytes, key);
         } catch (CodecException unreadable) {
             if (parts.failsOnUnreadable() || unreadable.getCause() instanceof Error) {
                 throw unreadable;

@@ -1,13 +1,18 @@
-package io.fluxgossip.node.stream;
+package io.fluxgossip.node.event;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.node.stream.EventFeed.Reader;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.stream.ConflatedSubscription;
+import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.event.Arrivals;
 import io.fluxgossip.protocol.event.Sender;
 import io.fluxgossip.protocol.event.Senders;
+import io.fluxgossip.protocol.store.Store;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 
@@ -17,7 +22,14 @@ import reactor.core.CoreSubscriber;
  */
 final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
-    private final EventFeed feed;
+    private final Store store;
+
+    /** Returns null until the topic is open. */
+    private final Supplier<@Nullable Senders> senders;
+
+    /** Counts the events that the subscribers of the topic have missed. */
+    private final LongAdder allMissed;
+
     private final Reader<T> read;
     private final EventPosition position;
 
@@ -32,13 +44,28 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     private long upTo;
 
+    /** Creates the element for an event of a sender; null if the event is for other members. */
+    @FunctionalInterface
+    interface Reader<T> {
+        @Nullable
+        Event<T> read(NodeId sender, long number, Entry event);
+    }
+
     EventSubscription(
-            CoreSubscriber<? super Event<T>> subscriber, EventFeed feed, Reader<T> read, EventPosition position) {
-        super(subscriber, feed.subscribers());
-        this.feed = feed;
+            CoreSubscriber<? super Event<T>> subscriber,
+            Subscribers source,
+            Store store,
+            Supplier<@Nullable Senders> senders,
+            LongAdder allMissed,
+            Reader<T> read,
+            EventPosition position) {
+        super(subscriber, source);
+        this.store = store;
+        this.senders = senders;
+        this.allMissed = allMissed;
         this.read = read;
         this.position = position;
-        Senders known = feed.senders();
+        Senders known = senders.get();
         if (known != null) { // Otherwise the topic is not open yet, and nothing has arrived.
             place = known.arrivals().count();
             all = known.all().iterator();
@@ -47,7 +74,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     @Override
     public @Nullable Event<T> next() {
-        Senders known = feed.senders();
+        Senders known = senders.get();
         if (known == null) {
             return null;
         }
@@ -94,7 +121,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
         long missed = 0;
         Event<T> event = null;
         while (event == null && number <= upTo) {
-            Entry entry = feed.store().get(sender.keyOf(number));
+            Entry entry = store.get(sender.keyOf(number));
             if (entry == null || entry.isTombstone()) {
                 long held = Math.min(upTo + 1, Math.max(number + 1, sender.first()));
                 missed += Math.max(0, held - Math.max(number, position.firstExpected(sender)));
@@ -110,7 +137,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
         if (missed == 0) {
             return event;
         }
-        feed.noteMissed(missed);
+        allMissed.add(missed);
         return new Event.Missed<>(sender.id(), missed);
     }
 }

@@ -1,8 +1,7 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.stream;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.node.stream.ChangeFeed;
 import io.fluxgossip.node.stream.ChangeFeed.View;
 import io.fluxgossip.protocol.context.Update;
 import java.util.Iterator;

@@ -1,9 +1,8 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.stream;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.node.stream.Moment;
-import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.protocol.table.HashTrie;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes successive states of a topic for one reader. Only entries that have changed are decoded; for the others, a
  * state contains the same objects as the one before. Unreadable entries are left out.
  */
-final class StateDecoder<K, V> {
+public final class StateDecoder<K, V> {
 
     private final EntryCodec<K, V> codec;
     private HashTrie<Bytes, Entry> decoded = HashTrie.empty();
@@ -31,11 +30,11 @@ final class StateDecoder<K, V> {
     /** The encoding of each key that has one only. */
     private final Map<K, Bytes> encodings = new HashMap<>();
 
-    StateDecoder(EntryCodec<K, V> codec) {
+    public StateDecoder(EntryCodec<K, V> codec) {
         this.codec = codec;
     }
 
-    Rows<K, V> decode(Moment moment) {
+    public Rows<K, V> decode(Moment moment) {
         decoded.forEachDifference(
                 moment.entries(), key -> update(key, moment.entries().get(key)));
         decoded = moment.entries();

@@ -1,4 +1,4 @@
-package io.fluxgossip.node.topic;
+package io.fluxgossip.node.stream;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
@@ -8,11 +8,9 @@ import io.fluxgossip.access.WatchParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.stream.ChangeFeed;
-import io.fluxgossip.node.stream.StartingState;
-import io.fluxgossip.node.stream.SubscribersByKey;
-import io.fluxgossip.node.topic.PartialFeeds.Part;
+import io.fluxgossip.node.stream.PartialFeeds.Part;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Store;
@@ -32,7 +30,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 
 /** The streams of changes and values of one topic. */
-final class ChangeStreams<K, V> {
+public final class ChangeStreams<K, V> {
 
     /** Values that others have deleted and forgotten since, as far as it is remembered. */
     private static final int MAX_DROPPED_VERSIONS = 1_024;
@@ -51,7 +49,7 @@ final class ChangeStreams<K, V> {
             Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_DROPPED_VERSIONS)));
 
     /** @param isCostly whether it takes long to read the store, so that the loop must not */
-    ChangeStreams(Store store, EntryCodec<K, V> codec, boolean isCostly, Loop loop) {
+    public ChangeStreams(Store store, EntryCodec<K, V> codec, boolean isCostly, Loop loop) {
         Scheduler timers = loop.timers();
         Scheduler delivery = loop.delivery();
         this.inputs = loop::run;
@@ -65,13 +63,12 @@ final class ChangeStreams<K, V> {
     }
 
     /** The entry if readers see a value; null otherwise. */
-    @Nullable
-    Entry shown(Bytes key) {
+    public @Nullable Entry shown(Bytes key) {
         Entry entry = store.get(key);
         return entry == null || !entry.isShown() ? null : entry;
     }
 
-    Flux<Change<K, V>> changes() {
+    public Flux<Change<K, V>> changes() {
         return keys.flux(view(false));
     }
 
@@ -82,7 +79,7 @@ final class ChangeStreams<K, V> {
     }
 
     /** See {@link Topic#changes(Watch)}. */
-    Flux<Change<K, V>> changes(Watch<K> selected) {
+    public Flux<Change<K, V>> changes(Watch<K> selected) {
         WatchParts<K> watch = WatchParts.of(selected);
         ChangeFeed.View<Bytes, Entry, Change<K, V>> view = view(watch.updatesOnly());
         return Flux.defer(
@@ -112,7 +109,7 @@ final class ChangeStreams<K, V> {
                 || watch.isWanted().test(unreadable.key());
     }
 
-    Flux<Optional<V>> value(K key) {
+    public Flux<Optional<V>> value(K key) {
         return Flux.defer(() -> {
             Bytes bytes = codec.encodeKey(key);
             return values.flux(bytes, (subscriber, others) -> new Values<>(subscriber, others, bytes, store, codec));
@@ -120,7 +117,7 @@ final class ChangeStreams<K, V> {
     }
 
     /** Within the loop: the store shows it already. */
-    void changed(List<Update> updates) {
+    public void changed(List<Update> updates) {
         updates.stream()
                 .filter(Update::dropped)
                 .flatMap(update -> Stream.ofNullable(update.previous()))
@@ -138,22 +135,22 @@ final class ChangeStreams<K, V> {
     }
 
     /** Whether updates have to say what keys had before. */
-    boolean needsPrevious() {
+    public boolean needsPrevious() {
         return beginners.get() > 0;
     }
 
     /** Subscribers get what is there, and complete. */
-    void end() {
+    public void end() {
         keys.end();
         parts.end();
         values.end();
     }
 
-    int subscribers() {
+    public int subscribers() {
         return keys.subscribers().size() + parts.subscribers() + values.size();
     }
 
-    long conflated() {
+    public long conflated() {
         return keys.conflated();
     }
 }
