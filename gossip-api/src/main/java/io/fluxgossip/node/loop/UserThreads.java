@@ -1,13 +1,15 @@
 package io.fluxgossip.node.loop;
 
+import java.util.Deque;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -19,8 +21,8 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class UserThreads implements Executor {
 
-    private static final long LOOK_MILLIS = 10;
-    private static final long IDLE_SECONDS = 60;
+    private static final long CHECK_MILLIS = 10;
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MIN_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final String name;
@@ -31,16 +33,16 @@ public final class UserThreads implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     /**
-     * A permit for each task, given when it is there to be taken. A {@link java.util.concurrent.LinkedTransferQueue}
-     * would do without, but on Java 17 those who wait for it may spin for good (JDK-8301341).
+     * Threads that wait for a task, the most recent first. A task wakes exactly one, whose caches are the warmest. A
+     * semaphore would wake the next waiting thread as well.
      */
-    private final Semaphore waiting = new Semaphore(0);
+    private final Deque<Thread> idle = new ConcurrentLinkedDeque<>();
 
     private final AtomicInteger threads = new AtomicInteger();
     private final LongAdder begun = new LongAdder();
     private final AtomicBoolean watched = new AtomicBoolean();
 
-    /** By the one who looks, alone. */
+    /** The number of tasks that had begun at the previous check. */
     private long begunBefore;
 
     private UserThreads(String name) {
@@ -66,8 +68,10 @@ public final class UserThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        waiting.release();
-        if (waiting.availablePermits() > waiting.getQueueLength()) { // not every task has an idle thread
+        Thread waiting = idle.pollFirst();
+        if (waiting != null) {
+            LockSupport.unpark(waiting);
+        } else {
             addThread(MIN_THREADS);
             watch();
         }
@@ -83,7 +87,7 @@ public final class UserThreads implements Executor {
         }
     }
 
-    /** A task may have come after the thread had found none, and before it was gone. */
+    /** Runs tasks until none has come for a minute. One may come while this thread ends, and needs another. */
     private void work() {
         try {
             boolean hasRun;
@@ -101,34 +105,41 @@ public final class UserThreads implements Executor {
 
     /** The task has a stack frame of its own, so that an idle thread does not retain its last subscriber. */
     private boolean runNext() {
-        Runnable task = isThereOne() ? tasks.poll() : null;
-        if (task != null) {
-            begun.increment();
-            task.run();
+        Runnable task = tasks.poll();
+        if (task == null) {
+            return awaitTask();
         }
-        return task != null;
+        begun.increment();
+        Thread.interrupted(); // An interrupt was meant for the previous task.
+        task.run();
+        return true;
     }
 
-    private boolean isThereOne() {
-        try {
-            return waiting.tryAcquire(IDLE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException ofTheLastTask) {
-            return waiting.tryAcquire();
+    /** Returns false after a minute without a task. The queue is checked after registering, so no task is missed. */
+    private boolean awaitTask() {
+        Thread self = Thread.currentThread();
+        long sinceNanos = System.nanoTime();
+        idle.addFirst(self);
+        Thread.interrupted();
+        if (tasks.isEmpty()) {
+            LockSupport.parkNanos(this, IDLE_NANOS);
         }
+        boolean wasWoken = !idle.remove(self);
+        return wasWoken || System.nanoTime() - sinceNanos < IDLE_NANOS;
     }
 
-    /** Who ends watching looks once more: a task may have come before that was seen. */
+    /** Checks every {@value #CHECK_MILLIS} ms, while tasks wait, whether the threads are blocked. */
     private void watch() {
         if (!tasks.isEmpty() && watched.compareAndSet(false, true)) {
-            lookLater();
+            checkLater();
         }
     }
 
-    private void lookLater() {
-        Schedulers.parallel().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    private void checkLater() {
+        Schedulers.parallel().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void check() {
         if (tasks.isEmpty()) {
             watched.set(false);
             watch();
@@ -142,6 +153,6 @@ public final class UserThreads implements Executor {
             }
         }
         begunBefore = now;
-        lookLater();
+        checkLater();
     }
 }
