@@ -36,9 +36,6 @@ final class FramedSocket implements DuplexConnection {
     /** The highest number of a stream that this node has begun. */
     private volatile int lastOwnStream;
 
-    /** Whether a flush is on its way; owned by the event loop. */
-    private boolean isFlushing;
-
     /** @param queues called when something was written that waits for the peer to read */
     FramedSocket(Connection socket, boolean outbound, KeepAlive keepAlive, Runnable queues) {
         this.socket = socket;
@@ -54,7 +51,8 @@ final class FramedSocket implements DuplexConnection {
             lastOwnStream = stream;
         }
         keepAlive.sends(frame);
-        write(behindItsLength(frame));
+        // A frame that cannot be written is lost with the connection, and RSocket is notified of its end.
+        Future<?> unused = channel.writeAndFlush(behindItsLength(frame));
         if (!channel.isWritable()) {
             queues.run();
         }
@@ -70,16 +68,6 @@ final class FramedSocket implements DuplexConnection {
         return lastOwnStream;
     }
 
-    /** Frames that cannot be written are lost with the connection, and RSocket is notified of its end. */
-    private void write(ByteBuf framed) {
-        if (channel.eventLoop().inEventLoop()) {
-            Future<?> unused = channel.write(framed);
-            flushSoon();
-        } else {
-            Future<?> unused = channel.writeAndFlush(framed);
-        }
-    }
-
     private ByteBuf behindItsLength(ByteBuf frame) {
         int bytes = frame.readableBytes();
         if (bytes <= MAX_COPIED_BYTES) {
@@ -90,17 +78,6 @@ final class FramedSocket implements DuplexConnection {
         }
         ByteBuf length = alloc().buffer(FrameCutter.LENGTH_BYTES).writeMedium(bytes);
         return alloc().compositeBuffer(2).addComponents(true, length, frame);
-    }
-
-    /** Once for all that is written in this turn of the event loop. */
-    private void flushSoon() {
-        if (!isFlushing) {
-            isFlushing = true;
-            channel.eventLoop().execute(() -> {
-                isFlushing = false;
-                channel.flush();
-            });
-        }
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.fluxgossip.rsocket.tls.Tls;
 import io.fluxgossip.rsocket.wire.Origins;
 import io.fluxgossip.transport.TokenBucket;
 import io.fluxgossip.transport.Transport;
+import io.netty.resolver.NoopAddressResolverGroup;
 import io.netty.util.NetUtil;
 import io.rsocket.DuplexConnection;
 import io.rsocket.core.RSocketConnector;
@@ -46,6 +47,7 @@ final class RSocketListener implements Transport.Listener {
 
     private final RSocketSpec spec;
     private final Transport.Host host;
+    private final OneEventLoop eventLoop = new OneEventLoop();
     private final FatalErrors fatal = new FatalErrors();
     private final Encryption encryption;
     private final ConnectionContext shared;
@@ -72,6 +74,10 @@ final class RSocketListener implements Transport.Listener {
         this.newcomers = new WaitingRoom(spec.bounds().of(Bound.NEWCOMERS));
         this.rates = new Rates(spec.bounds().of(Bound.REQUESTS_PER_SECOND));
         this.address = spec.advertised().orElse(spec.bind());
+    }
+
+    OneEventLoop eventLoop() {
+        return eventLoop;
     }
 
     Transport.Listener opened(DisposableServer bound) {
@@ -189,8 +195,13 @@ final class RSocketListener implements Transport.Listener {
     }
 
     private Mono<Transport.Connection> connect(Address to, InetAddress at) {
+        TcpClient client = TcpClient.newConnection()
+                .runOn(eventLoop)
+                .resolver(
+                        NoopAddressResolverGroup.INSTANCE) // The address is resolved; Netty's DNS client is not loaded.
+                .remoteAddress(() -> new InetSocketAddress(at, to.port()));
         return encryption
-                .connect(TcpClient.newConnection().remoteAddress(() -> new InetSocketAddress(at, to.port())))
+                .connect(client)
                 .doOnError(
                         ConnectionRefusedException.class,
                         refused -> host.traffic().refused("connection to " + to + ": " + refused.getMessage()))

@@ -7,7 +7,7 @@ import io.fluxgossip.transport.Transport;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
 
-/** RSocket over TCP, on the event loops that all of Reactor Netty shares. */
+/** RSocket over TCP, on {@linkplain OneEventLoop one} of the event loops that all of Reactor Netty shares. */
 final class RSocketTransport implements Transport {
 
     private final RSocketSpec spec;
@@ -41,6 +41,7 @@ final class RSocketTransport implements Transport {
     private Mono<Listener> listen(Host host, Encryption encryption) {
         RSocketListener listener = new RSocketListener(spec, host, encryption);
         return TcpServer.create()
+                .runOn(listener.eventLoop())
                 .host(spec.bind().host())
                 .port(spec.bind().port())
                 .doOnConnection(listener::accept)
