@@ -83,15 +83,23 @@ final class NodeExchanges implements SimulatedNode.Exchanges {
     @Override
     public void ask(Effect.Ask ask) {
         NodeId peer = ask.peer();
+        long connection = node.connectionTo(peer);
+        Pending question = new Pending(() -> node.isCurrent(peer, connection));
+        Runnable unanswered =
+                () -> node.carryOut("no answer from", peer, node.core().unanswered(node.now(), peer));
+        if (world.hasExchanges()) {
+            send(ask, question, unanswered);
+        }
+        node.at(world.after(ask.timeoutMillis()), () -> question.end(unanswered));
+    }
+
+    private void send(Effect.Ask ask, Pending question, Runnable unanswered) {
+        NodeId peer = ask.peer();
         world.observer().sent(node, peer, ask.message());
         boolean isOpening = MessageTally.isOpening(ask.message());
         if (isOpening) {
             fates.put(peer, drawFate());
         }
-        long connection = node.connectionTo(peer);
-        Pending question = new Pending(() -> node.isCurrent(peer, connection));
-        Runnable unanswered =
-                () -> node.carryOut("no answer from", peer, node.core().unanswered(node.now(), peer));
         if (fates.get(peer) != Fate.ALL_ARE_LOST) {
             boolean isSafe = isSafe(peer);
             node.transmit(peer, isSafe, to -> {
@@ -102,7 +110,6 @@ final class NodeExchanges implements SimulatedNode.Exchanges {
                 }
             });
         }
-        node.at(world.after(ask.timeoutMillis()), () -> question.end(unanswered));
     }
 
     private Fate drawFate() {

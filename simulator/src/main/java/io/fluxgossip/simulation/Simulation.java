@@ -72,6 +72,11 @@ public final class Simulation {
         return this;
     }
 
+    /** Leaves updates to pushes alone from here on. */
+    void endExchanges() {
+        world.endExchanges();
+    }
+
     /** Changes how exchanges behave that a round starts; the default is {@link ExchangeRules#PLAIN}. */
     public Simulation exchanges(ExchangeRules rules) {
         world.exchangesFollow(rules, random.split());

@@ -4,6 +4,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeConfig.Selection;
+import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class Trial implements Observer {
 
     private static final Duration MAX_TIME = Duration.ofHours(1);
+
+    /** Intervals of silence that end a run with exponential timers. One timer in 500 million takes longer. */
+    private static final int MAX_EXPONENTIAL_PAUSE = 20;
 
     private final Experiment experiment;
     private final ExchangeRules exchanges;
@@ -155,6 +159,9 @@ final class Trial implements Observer {
 
     /** Models begin with nodes that have met, so that none is still comparing everything with a new peer. */
     private void beginToDisturb() {
+        if (!experiment.goesOn()) {
+            simulation.endExchanges();
+        }
         if (!exchanges.isPlain()) {
             simulation.exchanges(exchanges);
             simulation.network().loss(experiment.world().loss());
@@ -255,7 +262,9 @@ final class Trial implements Observer {
     private long silenceMicros(boolean complete) {
         long latency = experiment.world().latencyTo().toNanos() / 1_000;
         boolean endless = complete && experiment.isEndless();
-        return endless ? -1 : 4 * latency + 3 * experiment.interval().toNanos() / 1_000;
+        boolean mayPause = experiment.world().timers() == Timing.EXPONENTIAL && !complete;
+        int intervals = mayPause ? MAX_EXPONENTIAL_PAUSE : 3;
+        return endless ? -1 : 4 * latency + intervals * experiment.interval().toNanos() / 1_000;
     }
 
     // What is seen

@@ -36,6 +36,7 @@ final class VirtualWorld {
     private final Map<NodeId, Long> stalledUntilMicros = new HashMap<>();
     private Observer observer = Observer.NONE;
     private ExchangeRules exchangeRules = ExchangeRules.PLAIN;
+    private boolean hasExchanges = true;
     private @Nullable RandomGenerator failures;
     private @Nullable Consumer<String> tracer;
     private long micros;
@@ -62,6 +63,15 @@ final class VirtualWorld {
     void exchangesFollow(ExchangeRules rules, RandomGenerator failures) {
         this.exchangeRules = rules;
         this.failures = failures;
+    }
+
+    /** From here on no exchange is sent, not even the first one on a new connection. */
+    void endExchanges() {
+        hasExchanges = false;
+    }
+
+    boolean hasExchanges() {
+        return hasExchanges;
     }
 
     ExchangeRules exchangeRules() {

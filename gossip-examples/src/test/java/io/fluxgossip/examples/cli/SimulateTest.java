@@ -86,6 +86,22 @@ class SimulateTest {
         assertThat(found.path("rounds").path("mean").doubleValue()).isCloseTo(rounds, within(tolerance));
     }
 
+    /** Each of the 99 pushes is lost with probability 0.1; the tolerance is 3.5 standard errors. */
+    @Test
+    void withoutRepairALostPushStaysLost() {
+        JsonNode found = json("--nodes 100 --runs 20 --dissemination direct --repair off --loss 0.1");
+        assertThat(found.path("residue").doubleValue()).isCloseTo(0.099, within(0.024));
+    }
+
+    /** The mean is 2 H(99) * 99 / 100 / 0.75 intervals; the tolerance is 3.5 standard errors. */
+    @Test
+    void aRumorWithExponentialTimersOutlastsLongPauses() {
+        JsonNode found =
+                json("--nodes 100 --runs 100 --fanout 1 --stop never --timers exponential --loss 0.25 --repair off");
+        assertThat(found.path("complete").doubleValue()).isEqualTo(1);
+        assertThat(found.path("rounds").path("mean").doubleValue()).isCloseTo(13.67, within(0.86));
+    }
+
     /** Means of 3,000 runs of each model; within 3.5 standard errors of as many runs as are made here. */
     @ParameterizedTest
     @CsvSource({
