@@ -139,4 +139,20 @@ public record Entry(
     public int payloadBytes() {
         return key.size() + (value == null ? 0 : value.size());
     }
+
+    /** Compares all components. The generated method would delay the first update of a JVM by several milliseconds. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Entry entry
+                && isSameWriteAs(entry)
+                && seenMillis == entry.seenMillis
+                && key.equals(entry.key)
+                && Objects.equals(value, entry.value)
+                && Objects.equals(lease, entry.lease);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(key, value, timestamp, origin, lease, seenMillis);
+    }
 }

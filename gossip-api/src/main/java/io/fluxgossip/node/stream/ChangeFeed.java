@@ -26,18 +26,20 @@ import reactor.util.concurrent.Queues;
  * emitted.
  *
  * <p>A change only adds its key to the log. One thread at a time then reads the current values from the store and
- * creates the next map, so no change is missed and no value is followed by an older one. Without subscribers nothing is
- * created.
+ * creates the next map. Without subscribers nothing is created.
+ *
+ * <p>Invariant: each change of the store is followed by a map with that value or a newer one, and no map has an older
+ * value than the map before it.
  */
 public final class ChangeFeed<K extends Comparable<K>, V> {
 
     /** Up to this number of subscribers and of changed keys, the thread that changes the topic creates the next map. */
     private static final int MAX_INLINE = 8;
 
-    /** Keys that are read before others have a turn. */
+    /** Number of keys that are read before the thread is given to other tasks. */
     private static final int SLICE = 4_096;
 
-    /** Changes that the log knows. Who is further behind has to search. */
+    /** Number of changes in the log. A subscriber that is further behind compares maps instead. */
     private static final int LOGGED = 1_024;
 
     /**
@@ -64,23 +66,23 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
     /** Keys that have changed and were not read since, in the order in which they were named; each is there once. */
     private final Queue<K> named = Queues.<K>unboundedMultiproducer().get();
 
-    /** The same keys, each once. So a subscriber that reads slowly never has more to read than there are keys. */
+    /** The keys of {@link #named} as a set, which bounds that queue by the number of keys. */
     private final Set<K> unread = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong namedCount = new AtomicLong();
     private final LongAdder conflated = new LongAdder();
 
-    /** Subscribers that do not know yet what there was when they subscribed. */
+    /** Subscribers of updates only whose starting state is not settled yet. */
     private final Set<StartingState<K, V>> beginners = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger allBeginners;
 
-    /** Keys are named from here on. */
+    /** Whether the feed has subscribers, and collects changed keys. */
     private volatile boolean open;
 
     private volatile @Nullable State<K, V> state;
 
-    // By the one who reads, alone:
+    // Used only by the thread that reads the store:
 
     private Iterator<K> initial = Collections.emptyIterator();
     private HashTrie<K, V> newest = HashTrie.empty();
@@ -142,12 +144,10 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         conflated.increment();
     }
 
-    /**
-     * The keys of these updates have changed in the store. By one thread at a time.
+    /** Notifies subscribers of changed keys. Called by one thread at a time.
      *
-     * <p>Whoever opens the feed says so, and then reads the store. The fence has the change in the store before it is
-     * asked whether the feed is open: so either this key is named, or that change is seen.
-     */
+     * <p>The feed sets {@link #open} before it reads the store, and the fence orders the change of the store before the
+     * test of that flag. So the key is collected, or the feed reads its new value. */
     public <U> void changed(List<U> updates, Function<U, K> key) {
         changed(updates, key, update -> null);
     }
@@ -163,7 +163,9 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
             updates.forEach(update -> beginner.replaced(key.apply(update), previous.of(update)));
         }
         if (open) {
-            updates.forEach(update -> name(key.apply(update)));
+            for (U update : updates) {
+                name(key.apply(update));
+            }
             if (!isCostly && subscribers.size() <= MAX_INLINE && updates.size() <= MAX_INLINE) {
                 reading.requestHere();
             } else {
@@ -255,10 +257,8 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         return left == 0;
     }
 
-    /**
-     * Takes out the key that was named first. The fence has it out before the store is read: so either what changes now
-     * names it again, or that is read.
-     */
+    /** Removes the oldest collected key. The fence orders that before the read of the store, so a concurrent change is
+     * read, or collects the key again. */
     private @Nullable K next(int left) {
         K next = left == 0 ? null : named.poll();
         if (next != null) {
@@ -287,7 +287,7 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         }
     }
 
-    /** A number is left out, so that nobody who has followed an earlier log takes this one for its continuation. */
+    /** Skips a number, so that no subscriber of an earlier log takes the new one for its continuation. */
     private void open() {
         open = true;
         changes++;
@@ -295,7 +295,7 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         initial = keys.get();
     }
 
-    /** Whoever subscribes meanwhile either finds no state, and asks for one, or is found here. */
+    /** Releases the map. A concurrent subscriber finds no state and requests one, or is noticed here. */
     private boolean close() {
         state = null;
         open = false;

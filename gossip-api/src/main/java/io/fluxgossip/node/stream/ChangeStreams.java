@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -34,6 +33,9 @@ public final class ChangeStreams<K, V> {
 
     /** Values that others have deleted and forgotten since, as far as it is remembered. */
     private static final int MAX_DROPPED_VERSIONS = 1_024;
+
+    private static final Function<Update, Bytes> KEY = Update::key;
+    private static final ChangeFeed.Previous<Update, Entry> SHOWN_BEFORE = ChangeStreams::shownBefore;
 
     private final Store store;
     private final EntryCodec<K, V> codec;
@@ -116,13 +118,15 @@ public final class ChangeStreams<K, V> {
         });
     }
 
-    /** Within the loop: the store shows it already. */
+    /** Notifies the subscribers of these keys. Called within the loop, when the store shows the updates. */
     public void changed(List<Update> updates) {
-        updates.stream()
-                .filter(Update::dropped)
-                .flatMap(update -> Stream.ofNullable(update.previous()))
-                .forEach(value -> dropped.add(value.version()));
-        keys.changed(updates, Update::key, ChangeStreams::shownBefore);
+        for (Update update : updates) {
+            Entry previous = update.previous();
+            if (update.dropped() && previous != null) {
+                dropped.add(previous.version());
+            }
+        }
+        keys.changed(updates, KEY, SHOWN_BEFORE);
         for (Update update : updates) {
             parts.changed(update);
             values.changed(update.key());

@@ -75,7 +75,9 @@ final class ConvergedStates {
 
     /** Within the loop: readers see a change. */
     void changed() {
-        feeds.values().forEach(feed -> feed.lag.changed());
+        for (Feed feed : feeds.values()) {
+            feed.lag.changed();
+        }
     }
 
     /** Returns the longest time for which a subscriber has been waiting for a change to be confirmed. */

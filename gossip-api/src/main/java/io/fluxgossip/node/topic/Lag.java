@@ -24,7 +24,7 @@ final class Lag {
 
     void changed() {
         if (afterPinMillis.get() == NONE) {
-            afterPinMillis.accumulateAndGet(clock.getAsLong(), Math::min);
+            afterPinMillis.compareAndSet(NONE, clock.getAsLong());
         }
     }
 

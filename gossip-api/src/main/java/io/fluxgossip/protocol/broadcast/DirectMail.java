@@ -15,7 +15,9 @@ final class DirectMail extends Strategy {
 
     @Override
     void written(long before, int changes) {
-        peers.all().forEach(peer -> outgoing.extend(peer, topic, topic.writer(), before, changes));
+        for (NodeId peer : peers.all()) {
+            outgoing.extend(peer, topic, topic.writer(), before, changes);
+        }
     }
 
     @Override

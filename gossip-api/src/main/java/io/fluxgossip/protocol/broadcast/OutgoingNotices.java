@@ -99,7 +99,7 @@ final class OutgoingNotices {
     private Message.@Nullable Push sameAsLast(String topic, PushQueue.Lacking lacking, int largestEntry) {
         Complete before = last;
         if (before == null
-                || !before.lacking().equals(lacking)
+                || !before.lacking().isSameAs(lacking)
                 || before.largestEntry() != largestEntry
                 || !before.topic().equals(topic)) {
             return null;

@@ -5,6 +5,7 @@ import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,109 +14,95 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SparseMap<K, V> extends AbstractMap<K, V> {
 
-    /** Immutable up to one entry; then a {@link LinkedHashMap}, which stays. */
-    private Map<K, V> content = Map.of();
+    /** The entry of a map that never had two. */
+    private @Nullable Entry<K, V> only;
 
-    private boolean isLarge() {
-        return content instanceof LinkedHashMap;
-    }
+    /** All entries, from the second one on; it stays when they are removed. */
+    private @Nullable Map<K, V> many;
 
     @Override
     public @Nullable V put(K key, V value) {
-        if (isLarge()) {
-            return content.put(key, value);
+        if (many != null) {
+            return many.put(key, value);
         }
-        V before = content.get(key);
-        if (before != null || content.isEmpty()) {
-            content = Map.of(key, value);
-            return before;
+        if (only == null) {
+            only = new SimpleEntry<>(key, value);
+            return null;
         }
-        content = new LinkedHashMap<>(content);
-        return content.put(key, value);
+        if (only.getKey().equals(key)) {
+            return only.setValue(value);
+        }
+        many = new LinkedHashMap<>(this);
+        only = null;
+        return many.put(key, value);
     }
 
     @Override
     public @Nullable V get(Object key) {
-        return content.get(key);
+        if (many != null) {
+            return many.get(key);
+        }
+        return only != null && only.getKey().equals(key) ? only.getValue() : null;
     }
 
     @Override
     public boolean containsKey(Object key) {
-        return content.containsKey(key);
+        return get(key) != null;
     }
 
     @Override
     public @Nullable V remove(Object key) {
-        if (isLarge()) {
-            return content.remove(key);
+        if (many != null) {
+            return many.remove(key);
         }
-        V before = content.get(key);
-        content = before == null ? content : Map.of();
+        V before = get(key);
+        only = before == null ? only : null;
         return before;
     }
 
     @Override
-    public void clear() {
-        if (isLarge()) {
-            content.clear();
-        } else {
-            content = Map.of();
-        }
-    }
-
-    @Override
     public int size() {
-        return content.size();
+        return many != null ? many.size() : only == null ? 0 : 1;
     }
 
     @Override
     public Set<Entry<K, V>> entrySet() {
-        return isLarge() ? content.entrySet() : new Few();
+        return many != null ? many.entrySet() : new AtMostOne();
     }
 
-    /** One entry at most, which may be set and removed. */
-    private final class Few extends AbstractSet<Entry<K, V>> {
+    /** The entries of a map that never had two. */
+    private final class AtMostOne extends AbstractSet<Entry<K, V>> {
 
         @Override
         public int size() {
-            return content.size();
+            return SparseMap.this.size();
         }
 
         @Override
         public Iterator<Entry<K, V>> iterator() {
-            return new OnlyOne(content.entrySet().iterator());
-        }
-    }
-
-    private final class OnlyOne implements Iterator<Entry<K, V>> {
-        private final Iterator<Entry<K, V>> one;
-
-        OnlyOne(Iterator<Entry<K, V>> one) {
-            this.one = one;
-        }
-
-        @Override
-        public boolean hasNext() {
-            return one.hasNext();
-        }
-
-        @Override
-        public Entry<K, V> next() {
-            Entry<K, V> next = one.next();
-            return new SimpleEntry<>(next) {
-                private static final long serialVersionUID = 1L;
+            return new Iterator<>() {
+                private @Nullable Entry<K, V> next = only;
 
                 @Override
-                public V setValue(V value) {
-                    put(getKey(), value);
-                    return super.setValue(value);
+                public boolean hasNext() {
+                    return next != null;
+                }
+
+                @Override
+                public Entry<K, V> next() {
+                    Entry<K, V> entry = next;
+                    if (entry == null) {
+                        throw new NoSuchElementException();
+                    }
+                    next = null;
+                    return entry;
+                }
+
+                @Override
+                public void remove() {
+                    only = null;
                 }
             };
-        }
-
-        @Override
-        public void remove() {
-            content = Map.of();
         }
     }
 }

@@ -30,8 +30,12 @@ public record PushReceiver(
         }
         List<Run> known = runs.apply(topic, push.delta(), Claim.HOLDS_ALL_BEFORE, push.hops(), peer, link != null);
         boolean allTheWay = push.hops() > 0;
-        push.delta().runs().forEach(run -> topic.missingUpdates().came(run.origin(), allTheWay));
-        known.forEach(run -> topic.missingUpdates().cameAgain(run, allTheWay));
+        for (Run run : push.delta().runs()) {
+            topic.missingUpdates().came(run.origin(), allTheWay);
+        }
+        for (Run run : known) {
+            topic.missingUpdates().cameAgain(run, allTheWay);
+        }
         boolean duplicate = known.size() == push.delta().runs().size();
         topic.pushes().add(duplicate);
         if (duplicate) {

@@ -55,7 +55,13 @@ public final class PushQueue {
      *
      * @param changes noted since something was sent
      */
-    public record Lacking(NodeId origin, long after, long changes) {}
+    public record Lacking(NodeId origin, long after, long changes) {
+
+        /** Compares like {@code equals}, which a JVM would have to generate during its first push. */
+        public boolean isSameAs(Lacking other) {
+            return after == other.after && changes == other.changes && origin.equals(other.origin);
+        }
+    }
 
     /** Origins of one topic to announce. */
     public record Announcement(String topic, Set<NodeId> origins) {}

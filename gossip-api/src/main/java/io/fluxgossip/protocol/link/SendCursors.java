@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendCursors {
 
+    private static final Comparator<Run> BY_ORIGIN = Comparator.comparing(Run::origin);
+
     private final Map<NodeId, Cursor> cursors = new SparseMap<>();
 
     private static final class Cursor {
@@ -106,7 +108,7 @@ final class SendCursors {
                 cursor.changes = Math.max(0, cursor.changes - run.entries().size());
             }
         }
-        runs.sort(Comparator.comparing(Run::origin));
+        runs.sort(BY_ORIGIN);
         return new Delta(runs).toldAt(context.leaseMillis());
     }
 }

@@ -50,21 +50,25 @@ public record Delta(List<Run> runs) {
 
     /** As held from this moment on: what each value with a time to live has left is counted from it. */
     public Delta heldAt(long nowMillis) {
-        return withRuns(run -> run.heldAt(nowMillis));
+        return hasLeases() ? withRuns(run -> run.heldAt(nowMillis)) : this;
     }
 
     /** Returns this delta as a message contains it at this moment: each lifetime is reduced to its rest. */
     public Delta toldAt(long nowMillis) {
-        return withRuns(run -> run.toldAt(nowMillis));
+        return hasLeases() ? withRuns(run -> run.toldAt(nowMillis)) : this;
     }
 
     private Delta withRuns(UnaryOperator<Run> dated) {
+        return new Delta(runs.stream().map(dated).toList());
+    }
+
+    private boolean hasLeases() {
         for (Run run : runs) {
             if (run.hasLeases()) {
-                return new Delta(runs.stream().map(dated).toList());
+                return true;
             }
         }
-        return this;
+        return false;
     }
 
     /** How many entries the runs carry together. */

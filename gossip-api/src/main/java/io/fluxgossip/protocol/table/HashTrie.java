@@ -202,7 +202,18 @@ public final class HashTrie<K extends Comparable<K>, V> {
 
         /** Where this leaf's key is; if it is not there, where it would be, as {@code -1 - place}. */
         private int search(Leaf<K, V> leaf) {
-            return Arrays.binarySearch(leaves, leaf, Leaf::compareTo);
+            int from = 0;
+            int to = leaves.length;
+            while (from < to) {
+                int middle = (from + to) >>> 1;
+                int order = leaves[middle].compareTo(leaf);
+                if (order == 0) {
+                    return middle;
+                }
+                from = order < 0 ? middle + 1 : from;
+                to = order < 0 ? to : middle;
+            }
+            return -1 - from;
         }
 
         @Override
