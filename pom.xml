@@ -629,6 +629,18 @@
           <version>${maven-shade-plugin.version}</version>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${maven-javadoc-plugin.version}</version>
+          <configuration>
+            <!-- The module descriptor is not among the sources. -->
+            <legacyMode>true</legacyMode>
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <excludePackageNames>io.fluxgossip.access:io.fluxgossip.codec:io.fluxgossip.node:io.fluxgossip.node.*:io.fluxgossip.protocol.*:io.fluxgossip.simulation:io.fluxgossip.rsocket.wire:io.fluxgossip.rsocket.encryption</excludePackageNames>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
@@ -736,14 +748,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>${maven-javadoc-plugin.version}</version>
-            <configuration>
-              <!-- The module descriptor is not among the sources. -->
-              <legacyMode>true</legacyMode>
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <excludePackageNames>io.fluxgossip.access:io.fluxgossip.codec:io.fluxgossip.node:io.fluxgossip.node.*:io.fluxgossip.protocol.*:io.fluxgossip.simulation:io.fluxgossip.rsocket.wire:io.fluxgossip.rsocket.encryption</excludePackageNames>
-            </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>

@@ -69,6 +69,8 @@ public interface EventTopic<T> extends ReplicatedTopic {
      * <p>Elements that an operator has queued count as delivered: use {@code doOnNext} or {@code concatMap} before
      * {@code retry}, not {@code publishOn} or {@code flatMap}. A second subscriber at the same time gets an {@link
      * IllegalStateException}.
+     *
+     * @since the version after 87228bc
      */
     default Flux<Event<T>> resumable() {
         return Flux.error(new UnsupportedOperationException(getClass() + " does not implement resumable"));

@@ -32,6 +32,8 @@ import reactor.core.publisher.Flux;
  * <p>Functions must depend on their arguments only, and must not block: those of all views of a node run one after the
  * other, on its threads for subscribers. If one throws, the streams of that view and of the views derived from it fail
  * with a {@link ViewException}. Subscribing again starts afresh.
+ *
+ * @since the version after 87228bc
  */
 public interface View<K, V> {
 

@@ -60,7 +60,7 @@ public record Detection(
 
     /**
      * {@link #DEFAULT}, six times as slow: a member that falls silent is suspected after 30 to 40 seconds. Use it where
-     * members pause for long, or where idle traffic matters.
+     * members pause for long. Exchanges of topics go on at their own interval.
      */
     public static Detection patient() {
         return DEFAULT.every(PATIENT_INTERVAL);

@@ -2,7 +2,11 @@ package io.fluxgossip.model;
 
 import java.time.Duration;
 
-/** Keeps durations that users give within what can be counted, such as {@code ChronoUnit.FOREVER.getDuration()}. */
+/**
+ * Keeps durations that users give within what can be counted, such as {@code ChronoUnit.FOREVER.getDuration()}.
+ *
+ * <p>Not for applications: it is public because other packages of the library use it.
+ */
 public final class Durations {
 
     /** Some 273 years: a time in nanoseconds that long still fits into 64 bits. */

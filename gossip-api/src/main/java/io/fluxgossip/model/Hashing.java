@@ -4,7 +4,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** The hash below fingerprints and drawn graphs: the same in every JVM, and good enough to be summed. */
+/**
+ * The hash below fingerprints and drawn graphs: the same in every JVM, and good enough to be summed.
+ *
+ * <p>Not for applications: it is public because other packages of the library use it.
+ */
 public final class Hashing {
 
     /** The increment of the SplitMix64 sequence. */

@@ -2,7 +2,11 @@ package io.fluxgossip.model;
 
 import java.util.regex.Pattern;
 
-/** Names as the wire carries them. */
+/**
+ * Names as the wire carries them.
+ *
+ * <p>Not for applications: it is public because other packages of the library use it.
+ */
 public final class Names {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");

@@ -1,6 +1,10 @@
 package io.fluxgossip.model;
 
-/** A function that was given to a view has thrown. The message names the operator and the key of the row. */
+/**
+ * A function that was given to a view has thrown. The message names the operator and the key of the row.
+ *
+ * @since the version after 87228bc
+ */
 public final class ViewException extends GossipException {
 
     private static final long serialVersionUID = 1L;

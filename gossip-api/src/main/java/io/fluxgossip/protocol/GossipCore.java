@@ -202,7 +202,7 @@ public final class GossipCore {
         return new Written(Objects.requireNonNull(update.get(0).entry()), end.finish());
     }
 
-    /** Values do not count any more, since others account for them; each node finds out by itself. */
+    /** Ends cells of a merging topic that other cells account for. Each node does this by itself, and sends nothing. */
     public List<Effect> end(long now, String topic, List<Entry> values) {
         return end.process(
                 now,
@@ -299,17 +299,17 @@ public final class GossipCore {
         return end.process(now, () -> parts.linkEvents().up(peer, byUs, largestEntry));
     }
 
-    /** The same, to a peer that takes entries of any size. */
+    /** Reports a connection to a peer that accepts entries of any size. */
     public List<Effect> linkUp(long now, MemberState peer, boolean byUs) {
         return linkUp(now, peer, byUs, Integer.MAX_VALUE);
     }
 
-    /** The same where members are given from outside. */
+    /** Reports a connection when the members are set by {@link #members}. */
     public List<Effect> linkUp(long now, NodeId peer, boolean byUs) {
         return end.process(now, () -> parts.linkEvents().up(peer, byUs, Integer.MAX_VALUE));
     }
 
-    /** A connection is gone; what it owed will not come. */
+    /** Reports that a connection has closed. Its open requests will not be answered. */
     public List<Effect> linkDown(long now, NodeId peer) {
         return end.process(now, () -> parts.linkEvents().down(peer));
     }
@@ -320,7 +320,7 @@ public final class GossipCore {
     }
 
     /**
-     * The same.
+     * Reports that a connection could not be opened.
      *
      * @param isRefused whether the machine of the peer has answered that nothing listens at the address
      */
@@ -333,7 +333,7 @@ public final class GossipCore {
         return end.process(now, () -> parts.linkEvents().addressTaken(peer));
     }
 
-    /** The peer's link takes one push. */
+    /** Reports that the connection to a peer has room for one more message. */
     public List<Effect> ready(long now, NodeId peer) {
         context.begin(now);
         parts.linkEvents().ready(peer);

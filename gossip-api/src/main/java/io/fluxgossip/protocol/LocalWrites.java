@@ -35,7 +35,7 @@ record LocalWrites(CoreContext context, HybridClock clock, PushScheduler pushSch
         }
     }
 
-    /** The same, up to the first one that a limit forbids; returns why, or null if none did. */
+    /** Writes up to the first entry that a limit forbids, and returns that refusal; null if all were written. */
     @Nullable
     WriteRefusedException writeUntilRefused(OpenTopic topic, List<PendingWrite> pending, List<Update> updates) {
         try {

@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class WriterHistories {
 
-    /** Between two new histories because of what others claim. */
+    /** Shortest time between two new histories that are caused by writes which this node has not made. */
     private static final long CLAIM_PAUSE_MILLIS = 10_000;
 
     private final CoreContext context;
@@ -35,7 +35,7 @@ final class WriterHistories {
         this.pushScheduler = pushScheduler;
     }
 
-    /** A clock was set or compared, or a peer has made a claim. */
+    /** Begins a history if timestamps are too far ahead, or a peer claims to hold a write that this node never made. */
     void review() {
         boolean claimed = clock.takeClaimed();
         long earlierBy = context.physicalClock().takeStepBack() << Version.COUNTER_BITS;
@@ -48,6 +48,7 @@ final class WriterHistories {
         }
     }
 
+    /** @param givesUp whether all entries of the present history are written again, not only those dated too late */
     private void begin(boolean givesUp, long earlierBy) {
         context.count(Counter.HISTORIES_BEGUN, 1);
         clock.restart(context.wallMillis());

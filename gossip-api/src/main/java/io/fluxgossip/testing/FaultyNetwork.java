@@ -26,8 +26,8 @@ import reactor.core.scheduler.Schedulers;
  *
  * <pre>{@code
  * FaultyNetwork network = new FaultyNetwork();
- * GossipNode a = RSocketGossip.node("shop").name("a").transport(network::over).startNow(limit);
- * GossipNode b = RSocketGossip.node("shop").name("b").transport(network::over).startNow(limit);
+ * GossipNode a = RSocketGossip.cluster("shop").name("a").transport(network::over).startNow(limit);
+ * GossipNode b = RSocketGossip.cluster("shop").name("b").transport(network::over).startNow(limit);
  * network.cut(List.of("a"), List.of("b"));
  * }</pre>
  */

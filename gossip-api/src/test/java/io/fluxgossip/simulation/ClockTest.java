@@ -142,7 +142,7 @@ class ClockTest {
 
     /** So long that clocks are compared meanwhile. */
     @Test
-    void norDoesOneThatLasts() {
+    void aLastingStepOfOneClockEndsNoValueOnOtherNodes() {
         List<SimulatedNode> nodes = three();
         nodes.get(1).put(TOPIC, "leased", "v", Duration.ofHours(8));
         simulation.advance(Duration.ofSeconds(1));

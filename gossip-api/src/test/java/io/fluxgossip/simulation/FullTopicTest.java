@@ -89,7 +89,7 @@ class FullTopicTest {
     }
 
     @Test
-    void norIsItWhereSoMuchWasRefusedThatNotEvenTheVersionsAreNoted() {
+    void refusedWritesAreNotTakenForLostWhenTooManyAreRefusedToRemember() {
         refuseAllBut100Of(1_300, Reconciliation.auto());
     }
 

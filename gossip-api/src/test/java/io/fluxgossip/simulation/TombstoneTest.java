@@ -91,13 +91,13 @@ class TombstoneTest {
 
     @ParameterizedTest
     @MethodSource("topics")
-    void soIsWhatWasDeletedAndOfWhichNoKeyIsKept(TopicConfig topic) {
+    void aDeleteWithADormantTombstoneReachesNodesThatWereAway(TopicConfig topic) {
         whatWasDeletedIsGone(topic, Duration.ofSeconds(40));
     }
 
     @ParameterizedTest
     @MethodSource("topics")
-    void soIsWhatWasDeletedAndForgotten(TopicConfig topic) {
+    void aPurgedDeleteReachesNodesThatWereAway(TopicConfig topic) {
         whatWasDeletedIsGone(topic, FORGOTTEN);
     }
 

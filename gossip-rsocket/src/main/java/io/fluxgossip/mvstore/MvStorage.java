@@ -21,9 +21,9 @@ import reactor.core.scheduler.Schedulers;
  * the same name at each start, as the pods of a StatefulSet have. Each node has one thread for this work.
  *
  * <pre>{@code
- * RSocketGossip.node("shop")
+ * RSocketGossip.cluster("shop")
  *         .name("web-0")
- *         .node(spec -> spec.storage(MvStorage.in(Path.of("/var/lib/shop"))))
+ *         .storage(MvStorage.in(Path.of("/var/lib/shop")))
  * }</pre>
  */
 public final class MvStorage implements Storage {

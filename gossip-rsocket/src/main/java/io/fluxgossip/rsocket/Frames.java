@@ -38,7 +38,7 @@ record Frames(ByteBufAllocator allocator, Transport.Traffic traffic, Origins ori
         return ByteBufPayload.create(written);
     }
 
-    /** Null if the notice is too large: an exchange will say the same thing in other words. */
+    /** Encodes a notice; null if it is too large. An exchange then repairs what it contained. */
     @Nullable
     Payload writeWithinLimit(Message.Notice notice) {
         try {
@@ -61,7 +61,7 @@ record Frames(ByteBufAllocator allocator, Transport.Traffic traffic, Origins ori
         }
     }
 
-    /** The same for bytes that the caller releases. */
+    /** Decodes a frame from bytes that the caller releases. */
     Frame read(ByteBuf bytes) {
         try {
             traffic.received(bytes.readableBytes());

@@ -7,6 +7,8 @@ import io.fluxgossip.rsocket.wire.Frame;
 /**
  * Reads the hello of a peer from its answer, for any transport that uses these frames. Throws a {@link
  * ConnectionRefusedException} with the reason if either side refuses the other.
+ *
+ * <p>Not for applications.
  */
 public record HelloAnswer(Hello own) implements Frame.Cases<Hello> {
 

@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
  * copy.
  *
  * <pre>{@code
- * GossipNode node = RSocketGossip.node("shop")
+ * GossipNode node = RSocketGossip.cluster("shop")
  *         .name("shop-1")
  *         .bind("0.0.0.0", 7400)
  *         .advertise("10.0.0.7", 7400)

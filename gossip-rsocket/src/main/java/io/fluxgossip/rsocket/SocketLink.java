@@ -29,7 +29,13 @@ import reactor.netty.Connection;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/** One connection over RSocket, from the hello to its end. */
+/**
+ * One connection over RSocket, from the hello to its end: {@link #send} is fire-and-forget, {@link #exchange}
+ * request-response, and {@link #pieces} request-stream.
+ *
+ * <p>Invariant: messages are encoded and written on the event loop, in the order of the calls, and the node is asked
+ * for the next push only while the socket has room.
+ */
 final class SocketLink implements Transport.Connection, FrameFilter.Peer, MemoryBudget.Holder {
 
     /** Messages travel in frames of at most this size; a part of the protocol, so that both sides agree. */
@@ -126,7 +132,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         return backpressure;
     }
 
-    /** Counts them, and what RSocket itself refuses. */
+    /** Returns the counter of the open requests of the peer. */
     Requests requests() {
         return requests;
     }
@@ -164,7 +170,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
                 });
     }
 
-    /** What is wrong below RSocket is known a moment after RSocket has noticed that something is. */
+    /** Finds the cause of a failure. A TLS or socket error is known one task after RSocket has failed. */
     private Mono<Hello> explained(Throwable failure) {
         return Mono.defer(() -> Mono.<Hello>error(refusals.causeOf(failure))).subscribeOn(eventLoop);
     }
@@ -294,9 +300,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         gate.write(() -> write(notice));
     }
 
-    /**
-     * On the event loop of the socket, like all that is sent: the order stays, and the node's own loop does not encode.
-     */
+    /** Runs on the event loop, so that messages keep their order and callers of the node do not encode them. */
     private void write(Message.Notice notice) {
         try {
             Payload payload = frames.writeWithinLimit(notice);

@@ -30,13 +30,14 @@ class DocsTest {
     @Test
     void theRecipesInTheDocumentationAreCodeThatCompiles() throws IOException {
         List<String> shown = new ArrayList<>();
-        for (String page : List.of("security", "durability", "merging-topics")) {
+        for (String page : List.of("security", "durability", "merging-topics", "streams")) {
             shown.addAll(blocks(Files.readString(ROOT.resolve("docs/" + page + ".md"))));
         }
         List<String> recipes = new ArrayList<>(regions("TlsRecipes", "docs"));
         recipes.addAll(regions("DurableRecipe", "docs"));
         recipes.addAll(regions("MergingRecipe", "docs"));
-        assertThat(recipes).hasSize(6);
+        recipes.addAll(regions("StreamsPageTest", "docs"));
+        assertThat(recipes).hasSize(7);
         assertThat(shown.stream().map(DocsTest::withoutSpacing))
                 .containsAll(recipes.stream().map(DocsTest::withoutSpacing).toList());
     }

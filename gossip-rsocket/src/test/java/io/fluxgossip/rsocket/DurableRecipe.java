@@ -17,10 +17,9 @@ final class DurableRecipe {
         // docs begin
         TopicSpec<String, String> flags =
                 TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
-        RSocketGossip node = RSocketGossip.node("shop")
-                .name("web-0")
-                .node(spec -> spec.storage(MvStorage.in(Path.of("/var/lib/shop"))));
+        RSocketGossip settings =
+                RSocketGossip.cluster("shop").name("web-0").storage(MvStorage.in(Path.of("/var/lib/shop")));
         // docs end
-        return node.start().map((GossipNode started) -> started.topic(flags));
+        return settings.start().map((GossipNode started) -> started.topic(flags));
     }
 }

@@ -13,7 +13,7 @@ final class TlsRecipes {
     static RSocketGossip pem() {
         // docs begin
         Tls tls = Tls.pem(Path.of("tls.crt"), Path.of("tls.key"), Path.of("ca.crt"));
-        RSocketGossip node = RSocketGossip.node("shop").name("shop-1").tls(tls);
+        RSocketGossip node = RSocketGossip.cluster("shop").name("shop-1").tls(tls);
         // docs end
         return node;
     }
@@ -22,7 +22,7 @@ final class TlsRecipes {
         // docs begin
         Path secret = Path.of("/etc/shop-tls");
         String host = pod + ".shop.default.svc.cluster.local";
-        RSocketGossip node = RSocketGossip.node("shop")
+        RSocketGossip node = RSocketGossip.cluster("shop")
                 .name(host)
                 .bind("0.0.0.0", 7400)
                 .advertise(host, 7400)
@@ -35,7 +35,7 @@ final class TlsRecipes {
     static RSocketGossip secret() {
         // docs begin
         Keyring keys = Keyring.of(System.getenv("CLUSTER_KEY"));
-        RSocketGossip node = RSocketGossip.node("shop").name("shop-1").secret(keys);
+        RSocketGossip node = RSocketGossip.cluster("shop").name("shop-1").secret(keys);
         // docs end
         return node;
     }

@@ -144,10 +144,12 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         conflated.increment();
     }
 
-    /** Notifies subscribers of changed keys. Called by one thread at a time.
+    /**
+     * Notifies subscribers of changed keys. Called by one thread at a time.
      *
      * <p>The feed sets {@link #open} before it reads the store, and the fence orders the change of the store before the
-     * test of that flag. So the key is collected, or the feed reads its new value. */
+     * test of that flag. So the key is collected, or the feed reads its new value.
+     */
     public <U> void changed(List<U> updates, Function<U, K> key) {
         changed(updates, key, update -> null);
     }
@@ -257,8 +259,10 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         return left == 0;
     }
 
-    /** Removes the oldest collected key. The fence orders that before the read of the store, so a concurrent change is
-     * read, or collects the key again. */
+    /**
+     * Removes the oldest collected key. The fence orders that before the read of the store, so a concurrent change is
+     * read, or collects the key again.
+     */
     private @Nullable K next(int left) {
         K next = left == 0 ? null : named.poll();
         if (next != null) {

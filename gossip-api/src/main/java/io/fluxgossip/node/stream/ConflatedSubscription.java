@@ -13,7 +13,7 @@ import reactor.core.publisher.Operators;
  */
 public abstract class ConflatedSubscription<T> implements Subscription {
 
-    /** Events in one turn, at most. */
+    /** Largest number of elements that are emitted before the thread is given to other subscribers. */
     private static final int TURN = 256;
 
     private final CoreSubscriber<? super T> subscriber;
@@ -46,7 +46,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         return true;
     }
 
-    /** It is over: what was remembered for the subscriber can go. Called by the delivering thread alone. */
+    /** Releases what was stored for the subscriber. Called by the delivering thread only. */
     void release() {}
 
     /** Nothing is emitted before the subscriber has its subscription. */
@@ -56,14 +56,14 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         wake();
     }
 
-    /** Something may be new. */
+    /** Schedules a delivery, since the source may have changed. */
     final void wake() {
         if (started) {
             delivery.request();
         }
     }
 
-    /** Also when its scheduler takes nothing any more: that ends this subscription, and nothing else. */
+    /** Ends this subscription, after a cancellation or when its scheduler refuses tasks. */
     private void leave() {
         cancelled = true;
         source.remove(this);

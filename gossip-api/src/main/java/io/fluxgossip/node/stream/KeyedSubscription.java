@@ -11,27 +11,30 @@ import reactor.core.CoreSubscriber;
  * <p>It keeps the map that it has emitted. Usually it <i>follows</i> the log of the {@link ChangeFeed}, in the order of
  * the changes. If the log does not reach back far enough, it <i>searches</i>: it compares its map with the current one,
  * part by part.
+ *
+ * <p>Invariant: applying the emitted changes in their order gives exactly the map that it keeps.
  */
 public abstract class KeyedSubscription<K extends Comparable<K>, V, T> extends ConflatedSubscription<T> {
 
     private final ChangeFeed<K, V> feed;
 
-    /** So many keys had been named when it subscribed: what it finds must know of them. */
+    /** The number of changes that the feed had collected at the subscription. The first element waits for them. */
     private final long since;
 
+    /** The values that the subscriber has received. */
     private HashTrie<K, V> told = HashTrie.empty();
 
-    /** Changes that it has followed: at first one that no log knows. */
+    /** The position in the log; at first one that no log has. */
     private long followed = -1;
 
     private boolean searching;
 
-    /** Where the search is; null at the beginning. */
+    /** The last key that the search has emitted; null at its beginning. */
     private @Nullable K searched;
 
     private boolean caughtUp;
 
-    /** What there was when it subscribed to updates only; null when that is known, and for any other subscriber. */
+    /** Settles the starting state of a subscriber of updates only; null afterwards, and for other subscribers. */
     private volatile @Nullable StartingState<K, V> beginning;
 
     public KeyedSubscription(CoreSubscriber<? super T> subscriber, ChangeFeed<K, V> feed) {
@@ -51,7 +54,7 @@ public abstract class KeyedSubscription<K extends Comparable<K>, V, T> extends C
         this.since = feed.named();
     }
 
-    /** Returns whether it is known what the subscriber knows. */
+    /** Returns whether the starting state is settled. */
     private boolean hasBegun(State<K, V> now) {
         StartingState<K, V> begins = beginning;
         if (begins == null) {
@@ -92,7 +95,7 @@ public abstract class KeyedSubscription<K extends Comparable<K>, V, T> extends C
         return told.size();
     }
 
-    /** Whether what it remembers takes no memory beside the feed. */
+    /** Returns whether its map is that of the feed, and so takes no memory of its own. */
     public final boolean isOnlySharing() {
         State<K, V> now = feed.state();
         return now != null && told.isSameAs(now.newest());

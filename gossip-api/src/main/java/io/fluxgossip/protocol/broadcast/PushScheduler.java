@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides when and to whom changes are pushed in sync mode. A change only moves cursors and marks connections; the
- * message is computed when a connection can send. So between two pushes only the newest entry of each key is sent, and
+ * Decides when and to which peers changes are pushed in sync mode. A change only moves cursors and marks connections;
+ * the message is computed when a connection can send.
+ *
+ * <p>Invariant: at most one push per connection waits for the socket. So only the newest entry of each key is sent, and
  * a slow peer needs no memory.
  */
 public final class PushScheduler {
@@ -88,7 +90,7 @@ public final class PushScheduler {
         strategies.of(topic).rumorsDue();
     }
 
-    /** A peer pushed what was known. */
+    /** A peer has pushed segments that contained nothing new. */
     public void stale(PeerLink from, OpenTopic topic, List<Run> known) {
         if (topic.mode().pushes() && !known.isEmpty()) {
             strategies.of(topic).stale(from, known);
@@ -120,7 +122,7 @@ public final class PushScheduler {
         strategies.of(topic).grafted(from);
     }
 
-    /** Looks for what others hold of a topic and has not come in time. */
+    /** Requests updates that peers have announced and that have not arrived in time. */
     public void lookForOverdue(OpenTopic topic) {
         topic.missingUpdates().look(strategies.of(topic)::overdue);
     }
@@ -185,7 +187,7 @@ public final class PushScheduler {
         }
     }
 
-    /** Sends a peer something before anything else. */
+    /** Sends a message to a peer ahead of all pushes. */
     public void send(NodeId peer, Message.Notice urgent) {
         outbox.send(peer, urgent);
     }
@@ -207,7 +209,7 @@ public final class PushScheduler {
         outbox.wake(link);
     }
 
-    /** The same, but for what was written just now if that is left to the pushes of others. */
+    /** Sends a peer what it lacks; with {@code leavesFresh}, except for recent writes whose pushes are on their way. */
     public void sendLacking(PeerLink link, OpenTopic topic, Digest lacking, boolean leavesFresh) {
         sendLacking(link, topic, leavesFresh ? topic.missingUpdates().leaveFresh(lacking) : lacking);
     }
@@ -228,7 +230,7 @@ public final class PushScheduler {
         targets.linkGone(link);
     }
 
-    /** Sends every woken link that takes it what comes next. */
+    /** Sends the next message on each marked connection that has room. */
     public void flush() {
         notices.begin();
         for (PeerLink link : outbox.woken()) {

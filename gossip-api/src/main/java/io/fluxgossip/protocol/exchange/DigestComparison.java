@@ -38,7 +38,7 @@ public record DigestComparison(
     /**
      * One comparison.
      *
-     * @param initialSync whether one of the two is new: it is not left to the exchanges of rounds what goes which way
+     * @param initialSync whether the topic is new on one of the two nodes; entries then go both ways in any mode
      */
     record Comparison(OpenTopic topic, PeerLink link, boolean initialSync) {
 

@@ -29,7 +29,7 @@ public final class Outbox implements MemberMessenger {
         context.due(FollowUp.PUSHES);
     }
 
-    /** The same, for a peer that need not be connected yet. */
+    /** Marks the link to a peer, which need not be connected yet. */
     public void wake(NodeId peer) {
         wake(links.to(peer));
     }
@@ -78,7 +78,7 @@ public final class Outbox implements MemberMessenger {
         woken.remove(link);
     }
 
-    /** The peers to be asked something, who are not to be any more then. */
+    /** Removes and returns the peers that are to be probed. */
     public List<NodeId> takeContacts() {
         return contacts.drain();
     }

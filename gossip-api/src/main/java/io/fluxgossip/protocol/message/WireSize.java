@@ -5,7 +5,11 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 
-/** Bounds from above for what parts of messages take on the wire, so that budgets hold without encoding anything. */
+/**
+ * Bounds from above for what parts of messages take on the wire, so that budgets hold without encoding anything.
+ *
+ * <p>Not for applications: it is public because other packages of the library use it.
+ */
 public final class WireSize {
 
     /** Field tag and the longest varint of 64 bits. */

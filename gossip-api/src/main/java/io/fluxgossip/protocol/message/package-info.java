@@ -1,6 +1,6 @@
 /**
- * The nouns of the wire: what nodes say to each other, and the deltas, digests and sketches in it. Only transports and
- * the core need them.
+ * The messages between nodes, with their deltas, digests and sketches. Not for applications: only transports and the
+ * core need them.
  */
 @NullMarked
 package io.fluxgossip.protocol.message;

@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.message.PieceReader;
 import java.util.List;
 
 /**
- * Splits a sketch into pieces, each a quarter larger than the sum of the previous ones, so that few symbols are sent in
+ * Splits a sketch into pieces, each a quarter of the sum of the previous ones, so that few symbols are sent in
  * vain and few round trips are needed.
  *
  * @param limit symbols, after which no more are made

@@ -31,20 +31,20 @@ final class Histories {
     private final NavigableMap<NodeId, History> listed = new TreeMap<>();
 
     /**
-     * How far those were known that are retired; of too many, those that were retired last. What such a node wrote up
-     * to there is known to be over, should anybody still hold it.
+     * The last watermarks of the most recently retired origins. Their writes up to there are no longer current, even
+     * if a peer still holds them.
      */
     private final Map<NodeId, Long> retired = new RecentMap<>(MAX_RETIRED);
 
-    /** The last history of each life that has begun more than one; of too many, those that did so last. */
+    /** The last history of each run of a node that has begun several; bounded to the most recent ones. */
     private final Map<NodeId, NodeId> lastOfLife = new RecentMap<>(MAX_RETIRED);
 
     private MemberKnowledge members = MemberKnowledge.NONE;
 
-    /** Writes that were refused, by the hash of their key; of too many, those that were refused last. */
+    /** The most recently refused writes, by the hash of their key. */
     private final Map<Long, Version> refused = new RecentMap<>(MAX_REFUSED_ORIGINS);
 
-    /** Of how many something was refused that still counts, as far as is known. */
+    /** The number of histories with a refused write that is not known to be superseded. */
     private int lacking;
 
     private final RunningFingerprint fingerprint;
@@ -72,7 +72,7 @@ final class Histories {
                 .toList();
     }
 
-    /** The history of an origin; one that was retired goes on from where it was. */
+    /** Returns the history of an origin. A retired one continues from its last watermark. */
     History of(NodeId origin) {
         History known = listed.get(origin);
         return known == null ? begin(origin) : known;
@@ -114,7 +114,7 @@ final class Histories {
         return members;
     }
 
-    /** Whether the node is there, and goes on with this history. */
+    /** Returns whether the writer is a member, and still writes to this history. */
     boolean goesOn(NodeId origin) {
         return members.isPresent(origin) && last(origin.life()).equals(origin);
     }
@@ -132,7 +132,7 @@ final class Histories {
         }
     }
 
-    /** Nodes are there, or there again: what they go on with is listed, as everywhere. */
+    /** Lists the current histories of members that have joined or returned, as all other nodes do. */
     void noteArrived(List<NodeId> lives) {
         if (!retired.isEmpty()) {
             lives.forEach(this::noteArrived);
@@ -184,12 +184,12 @@ final class Histories {
         return history == null ? retiredUpTo(origin) : history.watermark();
     }
 
-    /** 0 of one that was not retired, or too long ago. */
+    /** Returns the last watermark of a retired origin; 0 if it is not remembered. */
     private long retiredUpTo(NodeId origin) {
         return retired.getOrDefault(origin, 0L);
     }
 
-    /** The same, counted on over what was refused. */
+    /** Returns the timestamp up to which each write of an origin is held, superseded or refused. */
     long knownUpTo(NodeId origin) {
         History history = listed.get(origin);
         return history == null ? retiredUpTo(origin) : history.knownUpTo();
@@ -205,7 +205,7 @@ final class Histories {
         change(history, ranges -> ranges.refuse(timestamp));
     }
 
-    /** The same of one whose key is known: it counts until a later write of that key is known. */
+    /** Notes a refused write with its key. It is missing until a later write of that key is known. */
     void refuse(History history, long timestamp, long keyHash) {
         Version version = new Version(timestamp, history.origin());
         noteWritten(keyHash, version);
@@ -239,7 +239,7 @@ final class Histories {
         }
     }
 
-    /** Nothing that is known of any history but one beyond this timestamp counts: others are asked for it again. */
+    /** Lowers the watermarks of all histories but one to this timestamp, so that later writes are requested again. */
     void cutAll(long upTo, History but) {
         retired.values().removeIf(watermark -> watermark > upTo);
         for (History history : listed.values()) {
@@ -287,7 +287,7 @@ final class Histories {
         return new Digest(watermarks);
     }
 
-    /** The same, counted on over what was refused. */
+    /** Returns the digest with watermarks that also cover refused writes. */
     Digest knownDigest() {
         NavigableMap<NodeId, Long> known = new TreeMap<>();
         listed.forEach((origin, history) -> known.put(origin, history.knownUpTo()));
@@ -320,7 +320,7 @@ final class Histories {
 
     // What was refused
 
-    /** Whether something was refused that still counts, as far as is known. */
+    /** Returns whether a write was refused that is not known to be superseded. */
     boolean lacksRefused() {
         return lacking > 0;
     }

@@ -43,17 +43,17 @@ public final class Replica implements Store {
         this.peerStates = new PeerStates(keyIndex);
     }
 
-    /** A copy of a topic on one node, with nothing in it yet. */
+    /** Creates an empty replica. */
     public static Replica empty(TopicConfig config, NodeId self) {
         return new Replica(config.name(), self, config.limits(), false);
     }
 
-    /** The same for events, which expire without a trace: replicas with equal digests are equal, whatever they hold. */
+    /** Creates an empty replica of events. They expire without a trace, so equal digests mean equal replicas. */
     public static Replica ofEvents(TopicConfig config, NodeId self) {
         return new Replica(config.name(), self, config.limits(), true);
     }
 
-    /** One that is filled before the limits of its topic are known. */
+    /** Creates a replica that is filled from a journal before the limits of its topic are known. */
     static Replica restoring(String topic, NodeId self) {
         return new Replica(topic, self, Limits.NONE, false);
     }
@@ -75,7 +75,7 @@ public final class Replica implements Store {
         return keyIndex.bytes();
     }
 
-    /** What ends by itself, and what is left of what has ended. */
+    /** Returns the tombstones, and the entries that will expire. */
     public List<Entry> ending() {
         return StreamSupport.stream(keyIndex.entries().spliterator(), false)
                 .filter(entry -> entry.isTombstone() || entry.expires())
@@ -116,17 +116,17 @@ public final class Replica implements Store {
                 .iterator();
     }
 
-    /** Keys without a value among them, dormant tombstones as well. */
+    /** Returns the number of keys, including deleted ones and dormant tombstones. */
     public int entryCount() {
         return keyIndex.entries().size() + keyIndex.dormantTombstones();
     }
 
-    /** Cuts out of it what others lack. */
+    /** Returns the builder of deltas with the entries that a peer lacks. */
     public DeltaBuilder deltaBuilder() {
         return deltaBuilder;
     }
 
-    /** What peers should hold, as far as is known here. */
+    /** Returns the states that peers should have, as far as this node knows. */
     public PeerStates peerStates() {
         return peerStates;
     }
@@ -141,7 +141,7 @@ public final class Replica implements Store {
         return entry.equals(get(entry.key()));
     }
 
-    /** What is held of the key that was last written under this version; null if nothing is. */
+    /** Returns the entry that was written with this version; null if it is not held. */
     @Nullable
     public Entry find(Version version) {
         History history = histories().get(version.origin());
@@ -173,14 +173,14 @@ public final class Replica implements Store {
     }
 
     /**
-     * From here on an origin that is gone, and of whose writes none counts any more, is left out of the digest; and
-     * what may have been deleted and forgotten is not taken from those who may have missed that.
+     * Starts to leave origins out of the digest that have departed and have no current write, and to refuse entries
+     * that may have been deleted and purged from peers that may have missed the delete.
      */
     public void ask(MemberKnowledge members) {
         keyIndex.histories().ask(members);
     }
 
-    /** Others than before are there. */
+    /** Notes members that have joined or departed. */
     public void membersChanged(List<NodeId> arrived, List<NodeId> departed) {
         keyIndex.histories().noteArrived(arrived);
         departed.forEach(keyIndex.histories()::noteDeparted);
@@ -197,7 +197,7 @@ public final class Replica implements Store {
         return keyIndex.dormantTombstones();
     }
 
-    /** The key of a tombstone is kept no longer. */
+    /** Reduces a tombstone to the hash of its key and its timestamp. */
     public void makeDormant(Entry tombstone) {
         keyIndex.makeDormant(tombstone);
     }
@@ -207,7 +207,7 @@ public final class Replica implements Store {
         return keyIndex.forgetUpTo(timestamp);
     }
 
-    /** The timestamp up to which so many dormant tombstones are. */
+    /** Returns the timestamp that covers this number of the oldest dormant tombstones. */
     public long oldestDormant(int count) {
         return keyIndex.histories().listed().values().stream()
                 .flatMapToLong(history -> history.deleted().firstTimestamps(count))
@@ -217,7 +217,7 @@ public final class Replica implements Store {
                 .orElse(0);
     }
 
-    /** A value is over: what is left of it takes its place. */
+    /** Replaces a value that has expired with its tombstone. */
     public Update expire(Entry value) {
         return replace(value, value.over());
     }
@@ -233,13 +233,13 @@ public final class Replica implements Store {
         keyIndex.histories().cover(keyIndex.histories().of(entry.origin()), 0, entry.timestamp());
     }
 
-    /** The same write in another shape takes its place. */
+    /** Replaces an entry with another form of the same write, such as one whose owner has departed. */
     public Update replace(Entry held, Entry other) {
         keyIndex.replace(other);
         return Update.of(other, held);
     }
 
-    /** Entries that count here in the stretch of a run, and are not in the run. */
+    /** Returns the current entries in the range of a segment that the segment does not contain. */
     public List<Entry> heldBut(Run run) {
         History history = histories().get(run.origin());
         return history == null ? List.of() : history.heldBut(run);
@@ -327,11 +327,11 @@ public final class Replica implements Store {
     }
 
     /**
-     * From here on writes have another origin, whose timestamps may begin anew. What nobody takes is written anew under
-     * it.
+     * Begins a new history for local writes, whose timestamps may be lower. Writes that peers would refuse are written
+     * again under the new origin.
      *
-     * @param givesUp whether others know the present history otherwise than this node: all of it is written anew
-     * @param latest the highest timestamp that is taken; what is beyond it is written anew
+     * @param givesUp whether peers hold another content of the present history, so that all of it is written again
+     * @param latest the highest timestamp that peers accept; later writes are written again
      * @param earlierBy by how much lower its timestamp will be
      */
     public List<Update> beginHistory(boolean givesUp, long latest, long earlierBy) {
@@ -351,7 +351,7 @@ public final class Replica implements Store {
     }
 
     /**
-     * Merges a run: the knowledge of another replica of one origin.
+     * Merges a segment of a history that a peer has sent.
      *
      * @param latest the highest timestamp that is not too far in the future
      * @param updates receives the changes
@@ -365,12 +365,12 @@ public final class Replica implements Store {
 
     // Digests
 
-    /** How much of each origin is held. */
+    /** Returns the watermark of each origin. */
     public Digest digest() {
         return keyIndex.histories().digest();
     }
 
-    /** The digest, counted on over what was refused: what need not be sent here. */
+    /** Returns the digest with watermarks that also cover refused writes, so that peers do not send those again. */
     public Digest knownDigest() {
         return keyIndex.histories().knownDigest();
     }
@@ -395,7 +395,7 @@ public final class Replica implements Store {
         return history != null && history.ranges().hasGap();
     }
 
-    /** The watermark, counted on over what was refused. */
+    /** Returns the timestamp up to which each write of an origin is held, superseded or refused. */
     public long knownUpTo(NodeId origin) {
         return keyIndex.histories().knownUpTo(origin);
     }

@@ -14,7 +14,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Merges received segments into a replica. For each key the write with the highest version wins. */
+/**
+ * Merges received segments into a replica.
+ *
+ * <p>Invariant: each key has the write with the highest version that this replica has accepted, in whichever order and
+ * however often segments arrive.
+ */
 final class RunMerge {
 
     /** If a topic of events is fuller than this, nodes send no more: events that are on their way still have room. */
@@ -44,7 +49,7 @@ final class RunMerge {
         limits = changed;
     }
 
-    /** One run, being merged. */
+    /** The state while one segment is merged. */
     private final class Merging {
         private final History history;
         private final Run run;
@@ -174,7 +179,7 @@ final class RunMerge {
             }
         }
 
-        /** The sender remembers, or holds, what is forgotten here. */
+        /** Notes a write or a delete that the sender still has and that is purged here. */
         private void noteOver(DormantTombstone write) {
             over = over.isEmpty() ? new ArrayList<>() : over;
             over.add(write);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AgreementState {
 
-    /** For how many intervals it is remembered that somebody wants to know. */
+    /** Number of intervals for which the interest of another node is remembered. */
     private static final int INTEREST_INTERVALS = 8;
 
     private final CoreContext context;
@@ -32,14 +32,21 @@ public final class AgreementState {
     private final Replica replica;
     private final LongSupplier intervalMillis;
 
+    /** The hash of the state on which members are compared. */
     private long state;
+
+    /** The hash of the members, whose order gives {@link #places} its meaning. */
     private long view;
+
+    /** When this node reached that state. */
     private long sinceMillis;
 
     /** Places in the ascending order of all members, this node among them. */
     private final BitSet places = new BitSet();
 
+    /** The number of further hops for which the interest of another node's subscriber is passed on. */
     private int interest;
+
     private long interestUntilMillis;
 
     /** The place behind the one that was asked last. */
@@ -51,6 +58,7 @@ public final class AgreementState {
     private boolean watched;
     private boolean armed;
 
+    /** The last result that was reported, so that an equal one is not reported again. */
     private Effect.@Nullable Agreed told;
 
     private Runnable interestListener = () -> {};

@@ -144,8 +144,9 @@ public final class MissingUpdates {
     }
 
     /**
-     * Whether the origin of what was written then, which is unknown here, is left to its pushes. There is no name by
-     * which to await it; so after as long as pushes take it is asked for, for as long again.
+     * Returns whether to wait for the push of a recent write whose origin is unknown here, instead of requesting it.
+     * Such writes cannot be awaited by origin, so this node alternates: it waits for {@link #travelMillis}, and then
+     * requests them for the same time.
      */
     public boolean leavesUnknown(long watermark) {
         if (!isFresh(watermark)) {

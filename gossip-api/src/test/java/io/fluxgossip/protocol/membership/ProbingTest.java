@@ -209,7 +209,7 @@ class ProbingTest {
     }
 
     @Test
-    void soDoesOneThatAnotherHasSeen() {
+    void anIndirectAckPutsOffTheEndOfASuspicion() {
         assertPutOffBy(() -> node.membership.noteIndirectAck(OneMember.id("g"), OneMember.id("a")));
     }
 

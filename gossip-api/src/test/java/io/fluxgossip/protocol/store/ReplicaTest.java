@@ -261,7 +261,7 @@ class ReplicaTest {
     }
 
     @Test
-    void soMayItByWritesOfThisNode() {
+    void localWritesMayReachALimit() {
         Replica replica =
                 replica(Limits.DEFAULT.withMaxEntryBytes(4).withMaxBytes(10).withMaxKeys(2));
         assertThatCode(() -> check(replica, "1", "234")).doesNotThrowAnyException();

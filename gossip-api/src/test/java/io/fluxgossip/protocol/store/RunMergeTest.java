@@ -99,7 +99,7 @@ class RunMergeTest {
     }
 
     @Test
-    void soItIsByADeleteOfWhichOnlyTheHashOfTheKeyIsTold() {
+    void aRefusedWriteIsSupersededByADormantTombstone() {
         Replica small = small();
         small.apply(new Run(X, 0, 5, List.of(write(5, Bytes.utf8("large")))), Long.MAX_VALUE, new ArrayList<>());
         small.apply(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0), Long.MAX_VALUE, new ArrayList<>());
@@ -297,7 +297,7 @@ class RunMergeTest {
 
     /** It was deleted here and that was forgotten; then an older value came back from somebody who had missed both. */
     @Test
-    void soIsWhatIsOlderThanADeletedWriteOfThisNode() {
+    void aValueThatIsOlderThanAPurgedWriteOfThisNodeIsDeleted() {
         writeHere();
         hear(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
         hear(new Run(X, 0, 9, List.of(), List.of(), FORGOTTEN));

@@ -16,7 +16,7 @@ import reactor.util.retry.Retry;
  * Immutable settings for mutual TLS 1.2 or 1.3 between members. Each method returns a changed copy.
  *
  * <pre>{@code
- * RSocketGossip.node("shop").tls(Tls.pem(Path.of("tls.crt"), Path.of("tls.key"), Path.of("ca.crt")))
+ * RSocketGossip.cluster("shop").tls(Tls.pem(Path.of("tls.crt"), Path.of("tls.key"), Path.of("ca.crt")))
  * }</pre>
  *
  * <p>New credentials are used as soon as they are available. Credentials that peers would not accept do not replace the
