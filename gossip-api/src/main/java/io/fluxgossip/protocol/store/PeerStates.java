@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the state that a peer with a given digest should have: what this node holds, without writes beyond the
@@ -33,10 +34,10 @@ public record PeerStates(KeyIndex keyIndex) {
         }
         int beyond = 0;
         long sum = keyIndex.knownSum();
-        IdentityHashMap<History, Long> watermarks = new IdentityHashMap<>();
+        Watermarks watermarks = new Watermarks(theirs);
         for (History history : keyIndex.histories().listed().values()) {
             long their = watermark(theirs, history);
-            watermarks.put(history, their);
+            watermarks.known.put(history, their);
             if (history.knownUpTo() > their) {
                 beyond += history.countBeyond(their, MAX_WRITES_BEHIND + 1);
                 if (beyond > MAX_WRITES_BEHIND) {
@@ -45,7 +46,7 @@ public record PeerStates(KeyIndex keyIndex) {
                 sum -= history.sumBeyond(their);
             }
         }
-        return OptionalLong.of(sum + sumOfSuperseded(theirs, watermarks));
+        return OptionalLong.of(sum + sumOfSuperseded(watermarks));
     }
 
     /** A write to some key. */
@@ -60,12 +61,12 @@ public record PeerStates(KeyIndex keyIndex) {
     }
 
     /** The sum of what was superseded here and not there, since the peer knows no later write to the same key. */
-    private long sumOfSuperseded(Digest theirs, Map<History, Long> watermarks) {
+    private long sumOfSuperseded(Watermarks watermarks) {
         Map<Write, Write> next = new HashMap<>();
         Map<Write, Write> unknown = new HashMap<>();
         keyIndex.superseded().readAll((history, timestamp, later, laterTimestamp) -> {
-            boolean isKnown = timestamp <= watermark(theirs, history, watermarks);
-            boolean isSuperseded = laterTimestamp <= watermark(theirs, later, watermarks);
+            boolean isKnown = timestamp <= watermarks.of(history);
+            boolean isSuperseded = laterTimestamp <= watermarks.of(later);
             if (!isSuperseded || !isKnown) {
                 (isKnown ? next : unknown).put(new Write(history, timestamp), new Write(later, laterTimestamp));
             }
@@ -78,7 +79,7 @@ public record PeerStates(KeyIndex keyIndex) {
                 later = unknown.get(last);
             }
             Write write = superseded.getKey();
-            boolean isLast = last.timestamp() > watermark(theirs, last.history(), watermarks);
+            boolean isLast = last.timestamp() > watermarks.of(last.history());
             if (isLast && !write.history().tells(write.timestamp())) {
                 sum += KeyIndex.shareOf(write.history(), write.timestamp());
             }
@@ -86,8 +87,28 @@ public record PeerStates(KeyIndex keyIndex) {
         return sum;
     }
 
-    private static long watermark(Digest theirs, History history, Map<History, Long> known) {
-        return known.computeIfAbsent(history, retired -> theirs.watermark(retired.origin()));
+    /**
+     * The watermarks of a peer by history. They are read for each of {@value Superseded#MAX_VERSIONS} superseded writes
+     * while pushes wait, and most of those have the history of the one before.
+     */
+    private static final class Watermarks {
+        private final Digest theirs;
+        private final IdentityHashMap<History, Long> known = new IdentityHashMap<>();
+        private @Nullable History last;
+        private long ofLast;
+
+        Watermarks(Digest theirs) {
+            this.theirs = theirs;
+        }
+
+        long of(History history) {
+            if (history != last) {
+                Long listed = known.get(history);
+                ofLast = listed == null ? theirs.watermark(history.origin()) : listed;
+                last = history;
+            }
+            return ofLast;
+        }
     }
 
     /**

@@ -44,7 +44,19 @@ public final class HashTrie<K extends Comparable<K>, V> {
 
     @Nullable
     public V get(K key) {
-        return root.find(new Leaf<>(key, null)).value;
+        Leaf<K, V> leaf = find(key);
+        return leaf == null ? null : leaf.value;
+    }
+
+    private @Nullable Leaf<K, V> find(K key) {
+        int hash = Leaf.hashOf(key);
+        Node<K, V> node = root;
+        for (int depth = 0; node instanceof Branch<K, V> branch; depth++) {
+            node = branch.parts[Leaf.digit(hash, depth)];
+        }
+        Bucket<K, V> bucket = (Bucket<K, V>) node;
+        int place = bucket.search(hash, key);
+        return place < 0 ? null : bucket.leaves[place];
     }
 
     /** This map with another value for the key; null for none. */
@@ -54,7 +66,8 @@ public final class HashTrie<K extends Comparable<K>, V> {
 
     /** This map with what the other one has for the key. Parts that are equal to those of the other one are shared. */
     public HashTrie<K, V> withThatOf(HashTrie<K, V> other, K key) {
-        return new HashTrie<>(root.with(other.root.find(new Leaf<>(key, null)), 0, other.root));
+        Leaf<K, V> leaf = other.find(key);
+        return new HashTrie<>(root.with(leaf == null ? new Leaf<>(key, null) : leaf, 0, other.root));
     }
 
     /** The first key behind this one for which the other map has something else; null if there is none. */
@@ -134,18 +147,30 @@ public final class HashTrie<K extends Comparable<K>, V> {
         private final @Nullable V value;
 
         Leaf(K key, @Nullable V value) {
-            this.hash = key.hashCode() * FIBONACCI;
+            this.hash = hashOf(key);
             this.key = key;
             this.value = value;
         }
 
+        static int hashOf(Object key) {
+            return key.hashCode() * FIBONACCI;
+        }
+
         int digit(int depth) {
+            return digit(hash, depth);
+        }
+
+        static int digit(int hash, int depth) {
             return (hash >>> (Integer.SIZE - BITS * (depth + 1))) & (WIDTH - 1);
         }
 
         int compareTo(Leaf<K, V> other) {
-            int byHash = Integer.compareUnsigned(hash, other.hash);
-            return byHash != 0 ? byHash : key.compareTo(other.key);
+            return compareTo(other.hash, other.key);
+        }
+
+        int compareTo(int otherHash, K otherKey) {
+            int byHash = Integer.compareUnsigned(hash, otherHash);
+            return byHash != 0 ? byHash : key.compareTo(otherKey);
         }
     }
 
@@ -153,9 +178,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
     private abstract static class Node<K extends Comparable<K>, V> {
 
         abstract int size();
-
-        /** The leaf that is there for the key of this one; this one itself if none is. */
-        abstract Leaf<K, V> find(Leaf<K, V> wanted);
 
         /** This part with another leaf; the other map's part if it is equal to that now. */
         abstract Node<K, V> with(Leaf<K, V> leaf, int depth, Node<K, V> other);
@@ -200,13 +222,13 @@ public final class HashTrie<K extends Comparable<K>, V> {
             return leaves.length;
         }
 
-        /** Where this leaf's key is; if it is not there, where it would be, as {@code -1 - place}. */
-        private int search(Leaf<K, V> leaf) {
+        /** Returns the place of a key; if it is not there, the place where it would be, as {@code -1 - place}. */
+        private int search(int hash, K key) {
             int from = 0;
             int to = leaves.length;
             while (from < to) {
                 int middle = (from + to) >>> 1;
-                int order = leaves[middle].compareTo(leaf);
+                int order = leaves[middle].compareTo(hash, key);
                 if (order == 0) {
                     return middle;
                 }
@@ -217,14 +239,8 @@ public final class HashTrie<K extends Comparable<K>, V> {
         }
 
         @Override
-        Leaf<K, V> find(Leaf<K, V> wanted) {
-            int place = search(wanted);
-            return place < 0 ? wanted : leaves[place];
-        }
-
-        @Override
         Node<K, V> with(Leaf<K, V> leaf, int depth, Node<K, V> other) {
-            int place = search(leaf);
+            int place = search(leaf.hash, leaf.key);
             if (place < 0 && leaf.value == null) {
                 return this;
             }
@@ -319,16 +335,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
         @Override
         int size() {
             return size;
-        }
-
-        /** By the way of its hash. */
-        @Override
-        Leaf<K, V> find(Leaf<K, V> wanted) {
-            Node<K, V> node = this;
-            for (int depth = 0; node instanceof Branch<K, V> branch; depth++) {
-                node = branch.parts[wanted.digit(depth)];
-            }
-            return node.find(wanted);
         }
 
         @Override
