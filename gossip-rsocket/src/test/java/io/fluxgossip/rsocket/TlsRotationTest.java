@@ -235,7 +235,7 @@ class TlsRotationTest {
     @Test
     @Tag("long")
     void aConnectionThatOutranksTheNextOneIsReplacedLater() {
-        within = Duration.ofSeconds(10);
+        within = Duration.ofSeconds(16); // The first attempt is within 8 s, and a connection outranks others for 10 s.
         Member b = start("b");
         Member a = start("a");
         Cluster.awaitMet(a.node(), "b");
