@@ -49,7 +49,8 @@ class MixedStormTest {
                         .parallel()
                         .mapToObj(lane -> violations(
                                 LongStream.range(first, end).filter(seed -> seed % LANES == lane), baselines, storm))
-                        .flatMap(List::stream))
+                        .flatMap(List::stream)
+                        .toList())
                 .isEmpty();
     }
 
