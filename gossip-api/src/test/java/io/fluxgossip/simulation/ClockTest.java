@@ -103,6 +103,21 @@ class ClockTest {
     }
 
     @Test
+    void membersLearnWithinSecondsThatMostClocksWereSet() {
+        List<SimulatedNode> nodes = three();
+        nodes.get(0).setClock(Duration.ofMinutes(5));
+        nodes.get(1).setClock(Duration.ofMinutes(5));
+        for (int second = 0; second < 15; second++) {
+            for (SimulatedNode node : nodes) {
+                node.put(TOPIC, "k", "v" + second);
+            }
+            simulation.advance(Duration.ofSeconds(1));
+        }
+        assertThat(nodes).extracting(node -> node.core().clockAheadMillis()).startsWith(0L, 0L);
+        assertThat(nodes.get(2).core().clockAheadMillis()).isBetween(-300_000L, -299_990L);
+    }
+
+    @Test
     void aHistoryThatNobodyTakesIsWrittenAnewOnce() {
         three();
         simulation.partition(List.of(List.of("ahead")));

@@ -29,6 +29,8 @@ public final class PhysicalClock {
 
     private long agreedAheadMillis;
 
+    private long setMillis;
+
     /** By how much dates have become earlier, since this was last asked. */
     private long steppedBackMillis;
 
@@ -75,10 +77,16 @@ public final class PhysicalClock {
         long ahead = ownMillis - nowMillis;
         steppedMillis = Math.max(0, ahead - ownAheadMillis);
         ownAheadMillis = ahead;
+        setMillis = nowMillis;
         agree(nowMillis);
         if (others.isEmpty()) {
             endStep(true);
         }
+    }
+
+    /** When this node's own clock was last set; 0 if it never was. */
+    public long setMillis() {
+        return setMillis;
     }
 
     private void endStep(boolean slept) {

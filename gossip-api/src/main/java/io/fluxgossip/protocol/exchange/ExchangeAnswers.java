@@ -5,6 +5,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
+import io.fluxgossip.protocol.context.PhysicalClock;
 import io.fluxgossip.protocol.context.SmallSet;
 import io.fluxgossip.protocol.exchange.form.SketchOffers;
 import io.fluxgossip.protocol.link.ConnectionPool;
@@ -80,10 +81,11 @@ public record ExchangeAnswers(
         return topic;
     }
 
-    /** Clocks are compared now and then; see {@link io.fluxgossip.protocol.context.PhysicalClock}. */
+    /** Clocks are compared now and then; see {@link PhysicalClock}. */
     private long clockFor(@Nullable PeerLink link) {
-        return link != null && link.tellsClockAt(context.nowMillis())
-                ? context.physicalClock().ownMillis(context.nowMillis())
+        PhysicalClock clock = context.physicalClock();
+        return link != null && link.tellsClockAt(context.nowMillis(), clock.setMillis())
+                ? clock.ownMillis(context.nowMillis())
                 : 0;
     }
 

@@ -174,9 +174,13 @@ public final class PeerLink {
         return isLater;
     }
 
-    /** Whether the next answer contains the clock of this node. */
-    public boolean tellsClockAt(long nowMillis) {
-        boolean tells = clockToldMillis == 0 || nowMillis - clockToldMillis >= CLOCK_PAUSE_MILLIS;
+    /**
+     * Whether the next answer contains the clock of this node: the first does, and then one in a minute.
+     *
+     * @param setMillis when the clock was last set; what the peer was told until then is wrong
+     */
+    public boolean tellsClockAt(long nowMillis, long setMillis) {
+        boolean tells = clockToldMillis <= setMillis || nowMillis - clockToldMillis >= CLOCK_PAUSE_MILLIS;
         clockToldMillis = tells ? nowMillis : clockToldMillis;
         return tells;
     }
