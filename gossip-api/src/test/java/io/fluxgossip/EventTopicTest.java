@@ -1,6 +1,7 @@
 package io.fluxgossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Event.Missed;
@@ -170,5 +171,11 @@ class EventTopicTest {
                     .isInstanceOf(IllegalArgumentException.class);
             assertThat(orders.mode()).isEqualTo(Mode.sync());
         }
+    }
+
+    /** In this storm a full topic drops new events, while the joining node holds an older one of another sender. */
+    @Test
+    void eventsThatAreDroppedBehindReceivedOnesAreCountedBeforeTheTopicIsReady() {
+        assertThatCode(() -> new EventStorm().accept(7541056927096L)).doesNotThrowAnyException();
     }
 }

@@ -180,9 +180,21 @@ public final class Senders {
             noteAge(sender, number, context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS);
         } else {
             if (number > sender.settled() + 1) {
-                noteAge(sender, number - 1, replica.isHalfFull() ? ageOfOldest() : lease.ttlMillis());
+                noteAgeOfGap(sender, number - 1, lease);
             }
             noteAge(sender, number, ageOf(lease));
+        }
+    }
+
+    /**
+     * Missing events have expired, unless a full topic has dropped them. If they follow an event that has arrived, they
+     * can be younger than all that is held here, so only the next event dates them.
+     */
+    private void noteAgeOfGap(Sender sender, long last, Lease next) {
+        if (!replica.isHalfFull()) {
+            noteAge(sender, last, next.ttlMillis());
+        } else if (sender.settled() == 0) {
+            noteAge(sender, last, ageOfOldest());
         }
     }
 
