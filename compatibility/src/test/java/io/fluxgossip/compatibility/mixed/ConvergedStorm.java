@@ -26,7 +26,8 @@ import reactor.test.scheduler.VirtualTimeScheduler;
  * that moment. It draws topics that are open on some members only, hot keys behind backlogs, loss, partitions, crashes,
  * a pair that cannot connect, quiet hours, and in half of the runs nodes of the baselines.
  *
- * <p>A node of a baseline has a weaker promise: it may lack a write that was superseded, or whose writer is gone.
+ * <p>A node of a baseline has a weaker promise: it may lack a write that was superseded, or whose writer is gone. A
+ * subscriber cannot tell a writer that has failed in its view from one that has ended.
  */
 final class ConvergedStorm {
 
@@ -308,6 +309,7 @@ final class ConvergedStorm {
                     counted().filter(other -> other.openedAt < pinnedAfter).toList();
             List<String> lacking = new ArrayList<>();
             steady.forEach(other -> lackedBy(other, writesOf(state)).stream()
+                    .filter(write -> !other.isBaseline || counted().anyMatch(member -> member == write.writer()))
                     .limit(1)
                     .forEach(write -> lacking.add(other.name + " lacks " + write)));
             counted()
