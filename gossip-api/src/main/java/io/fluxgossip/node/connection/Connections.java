@@ -223,7 +223,7 @@ public final class Connections {
     public void release(NodeId peer) {
         Session session = sessions.remove(peer);
         if (session != null) {
-            session.connection().finish("nobody needs it");
+            session.connection().finish("the connection is no longer needed");
         }
     }
 

@@ -39,7 +39,7 @@ final class Changes<K, V> extends KeyedSubscription<Bytes, Entry, Change<K, V>> 
         this.codec = codec;
     }
 
-    /** A key that cannot be decoded has no event, nor has a value of which only the lifetime was corrected. */
+    /** Returns null if the key cannot be decoded, or if only the lifetime of the value has changed. */
     @Override
     @Nullable
     public Change<K, V> event(Bytes bytes, @Nullable Entry before, @Nullable Entry now) {

@@ -29,7 +29,7 @@ public final class PhysicalClock {
 
     private long agreedAheadMillis;
 
-    private long setMillis;
+    private long lastSetMillis;
 
     /** By how much dates have become earlier, since this was last asked. */
     private long steppedBackMillis;
@@ -77,7 +77,7 @@ public final class PhysicalClock {
         long ahead = ownMillis - nowMillis;
         steppedMillis = Math.max(0, ahead - ownAheadMillis);
         ownAheadMillis = ahead;
-        setMillis = nowMillis;
+        lastSetMillis = nowMillis;
         agree(nowMillis);
         if (others.isEmpty()) {
             endStep(true);
@@ -85,8 +85,8 @@ public final class PhysicalClock {
     }
 
     /** When this node's own clock was last set; 0 if it never was. */
-    public long setMillis() {
-        return setMillis;
+    public long lastSetMillis() {
+        return lastSetMillis;
     }
 
     private void endStep(boolean slept) {

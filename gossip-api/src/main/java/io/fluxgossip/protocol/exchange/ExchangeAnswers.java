@@ -84,7 +84,7 @@ public record ExchangeAnswers(
     /** Clocks are compared now and then; see {@link PhysicalClock}. */
     private long clockFor(@Nullable PeerLink link) {
         PhysicalClock clock = context.physicalClock();
-        return link != null && link.tellsClockAt(context.nowMillis(), clock.setMillis())
+        return link != null && link.tellsClockAt(context.nowMillis(), clock.lastSetMillis())
                 ? clock.ownMillis(context.nowMillis())
                 : 0;
     }

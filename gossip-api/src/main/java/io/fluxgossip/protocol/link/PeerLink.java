@@ -177,10 +177,10 @@ public final class PeerLink {
     /**
      * Whether the next answer contains the clock of this node: the first does, and then one in a minute.
      *
-     * @param setMillis when the clock was last set; what the peer was told until then is wrong
+     * @param lastSetMillis when the clock was last set; what the peer was told until then is wrong
      */
-    public boolean tellsClockAt(long nowMillis, long setMillis) {
-        boolean tells = clockToldMillis <= setMillis || nowMillis - clockToldMillis >= CLOCK_PAUSE_MILLIS;
+    public boolean tellsClockAt(long nowMillis, long lastSetMillis) {
+        boolean tells = clockToldMillis <= lastSetMillis || nowMillis - clockToldMillis >= CLOCK_PAUSE_MILLIS;
         clockToldMillis = tells ? nowMillis : clockToldMillis;
         return tells;
     }
