@@ -67,6 +67,9 @@ public final class SimulatedCluster implements AutoCloseable {
     private final Map<String, Life> lives = new LinkedHashMap<>();
     private final Disposable.Swap clock = Disposables.swap();
 
+    /** Held while the thread of {@link #runByItself} advances time, so that stopping it waits for its last step. */
+    private final Object ticks = new Object();
+
     /** A node from its start on. */
     private record Life(GossipNode node, VirtualTransport transport, VirtualTime.Pause pause) {}
 
@@ -264,19 +267,27 @@ public final class SimulatedCluster implements AutoCloseable {
      * Lets time run like a clock until the cluster is closed, for tests that wait for something outside of it, such as
      * an HTTP response. Methods may then be called from any thread, and runs are not repeatable.
      *
-     * @return stops time again
+     * @return stops time again. When {@code dispose()} returns, time stands still
      */
     public Disposable runByItself() {
         Scheduler ticking = Schedulers.newSingle("simulated-time", true);
         long startMicros = time.micros();
         long startNanos = System.nanoTime();
-        Runnable tick = () -> time.advanceTo(startMicros + (System.nanoTime() - startNanos) / 1_000);
+        Runnable tick = () -> {
+            synchronized (ticks) {
+                if (!ticking.isDisposed()) {
+                    time.advanceTo(startMicros + (System.nanoTime() - startNanos) / 1_000);
+                }
+            }
+        };
         ticking.schedulePeriodically(tick, 0, 1, TimeUnit.MILLISECONDS);
         clock.update(ticking);
         time.goesByItself(true);
         return () -> {
             ticking.dispose();
-            time.goesByItself(false);
+            synchronized (ticks) {
+                time.goesByItself(false);
+            }
         };
     }
 

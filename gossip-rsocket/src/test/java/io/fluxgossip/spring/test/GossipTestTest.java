@@ -9,10 +9,13 @@ import io.fluxgossip.spring.GuideExample;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.context.ApplicationContext;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.netty.http.client.HttpClient;
 
 /** An application is tested with a simulated cluster around it. */
@@ -31,6 +34,14 @@ class GossipTestTest {
     @Autowired
     private ApplicationContext context;
 
+    private final Disposable.Swap runningTime = Disposables.swap();
+
+    /** The tests share the context, and with it the cluster. */
+    @AfterEach
+    void stopTime() {
+        runningTime.dispose();
+    }
+
     @Test
     void whatAnotherInstanceWritesArrivesWhenTimeGoesOn() {
         GossipNode other = cluster.node("n2");
@@ -42,7 +53,7 @@ class GossipTestTest {
 
     @Test
     void aResponseComesWhenTimeGoesByItself() {
-        cluster.runByItself();
+        runningTime.update(cluster.runByItself());
         HttpClient client = Applications.client(context);
         client.put().uri("/flags/colour/red").response().block(Applications.LIMIT);
         assertThat(client.get()
