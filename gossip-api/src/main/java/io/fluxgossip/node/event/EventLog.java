@@ -265,6 +265,7 @@ public final class EventLog {
     /** The topic is ready: events that arrive from here on are new. */
     public void ready() {
         Objects.requireNonNull(senders, "the topic is open").ready();
+        subscribers.changed();
     }
 
     /** Events have arrived or expired. */

@@ -80,8 +80,18 @@ public final class Senders {
         openedMillis = millis;
     }
 
-    /** Within the core: the topic is ready, so all events that arrive from here on count as new. */
+    /**
+     * Within the core: the topic is ready, so all events that arrive from here on count as new. It holds what the
+     * members have kept, so the first event of a sender stops waiting for earlier histories, which it has never seen.
+     */
     public void ready() {
+        for (Sender sender : incomplete) {
+            Map.Entry<Long, Entry> first = sender.waiting().firstEntry();
+            if (sender.settled() == 0 && first != null && isHistoryKnownUpTo(first.getValue())) {
+                settle(sender, first.getKey(), first.getValue());
+            }
+        }
+        review();
         ready = true;
     }
 
@@ -148,13 +158,16 @@ public final class Senders {
 
     /**
      * Whether all that precedes an event in its history is known. That history contains the previous events of the
-     * sender unless the sender, or a node that has copied its events, has begun a new history since. A node that is not
-     * ready has not seen the earlier histories, and does not wait for them.
+     * sender unless the sender, or a node that has copied its events, has begun a new history since.
      */
     private boolean isNothingMissingBefore(Sender sender, Entry event) {
         boolean isSameHistory = event.origin().equals(sender.history())
                 && event.origin().life().equals(sender.id().life());
-        return (isSameHistory || !ready) && replica.watermark(event.origin()) >= event.timestamp();
+        return isSameHistory && isHistoryKnownUpTo(event);
+    }
+
+    private boolean isHistoryKnownUpTo(Entry event) {
+        return replica.watermark(event.origin()) >= event.timestamp();
     }
 
     private void settle(Sender sender, long number, Entry event) {

@@ -30,6 +30,17 @@ class EventReplicaTest {
         return new Run(SENDER, number - 1, number, List.of(event));
     }
 
+    private static Run copyOf(long number) {
+        NodeId copier = new NodeId("copier", 1);
+        Bytes key = EventKey.of(EventKey.prefixOf(SENDER), number);
+        Entry copy = new Entry(key, Bytes.utf8("event"), new Version(number, copier), 1_000);
+        return new Run(copier, 0, number, List.of(copy));
+    }
+
+    private Senders senders() {
+        return new Senders(new CoreContext(NodeConfig.of(replica.writer()), new SplittableRandom(1)), replica);
+    }
+
     private Entry applied(Run run) {
         replica.apply(run, LATEST, new ArrayList<>());
         return run.entries().get(0);
@@ -45,8 +56,7 @@ class EventReplicaTest {
     /** After a clock fault a sender writes to a new history. Its earlier events can still be on their way. */
     @Test
     void anEventOfANewHistoryWaitsForTheOnesBeforeIt() {
-        Senders senders =
-                new Senders(new CoreContext(NodeConfig.of(replica.writer()), new SplittableRandom(1)), replica);
+        Senders senders = senders();
         senders.ready();
         senders.add(applied(event(1)));
         NodeId next = SENDER.nextHistory();
@@ -57,6 +67,25 @@ class EventReplicaTest {
         senders.add(applied(event(2)));
         senders.review();
         assertThat(senders.arrivals().count()).isEqualTo(3);
+    }
+
+    /** A node whose clock was set back copies some events to its own history. That says nothing of the others. */
+    @Test
+    void aTopicThatIsNotReadyWaitsForTheEventsBeforeACopy() {
+        Senders senders = senders();
+        senders.add(applied(copyOf(2)));
+        assertThat(senders.arrivals().count()).isZero();
+        senders.add(applied(event(1)));
+        senders.review();
+        assertThat(senders.arrivals().count()).isEqualTo(2);
+    }
+
+    @Test
+    void aTopicThatBecomesReadyStopsWaitingForHistoriesThatNoMemberHas() {
+        Senders senders = senders();
+        senders.add(applied(copyOf(2)));
+        senders.ready();
+        assertThat(senders.arrivals().count()).isEqualTo(1);
     }
 
     @Test
