@@ -52,28 +52,28 @@ final class CoreParts {
     private static final long FASTEST_ANSWER_MILLIS = 100;
     private static final long FIRST_ANSWER_MILLIS = 500;
 
-    private final CoreContext context;
-    private final Peers peers;
-    private final Membership membership;
-    private final Topics topics;
-    private final ConnectionPool links;
-    private final ReceiptExchange receiptExchange;
-    private final PushScheduler pushScheduler;
-    private final ExchangeSender exchanges;
+    final CoreContext context;
+    final Peers peers;
+    final Membership membership;
+    final Topics topics;
+    final ConnectionPool links;
+    final ReceiptExchange receiptExchange;
+    final PushScheduler pushScheduler;
+    final ExchangeSender exchanges;
     private final HybridClock clock;
-    private final UrgentPulls urgent;
-    private final StateFetcher stateFetcher;
+    final UrgentPulls urgent;
+    final StateFetcher stateFetcher;
     private final SketchPulls sketches;
-    private final ExchangeAnswers answers;
-    private final Receiver receiver;
-    private final AgreementTracker agreement;
-    private final GracefulLeave leave;
-    private final LinkEvents linkEvents;
-    private final LocalWrites writes;
+    final ExchangeAnswers answers;
+    final Receiver receiver;
+    final AgreementTracker agreement;
+    final GracefulLeave leave;
+    final LinkEvents linkEvents;
+    final LocalWrites writes;
     private final Rounds rounds;
-    private final Modes modes;
-    private final Timers timers;
-    private final WriterHistories histories;
+    final Modes modes;
+    final Timers timers;
+    final WriterHistories histories;
 
     /** After which time a question is asked again, of someone else if the answer may still come. */
     private final RttEstimator answerTimes = new RttEstimator(FASTEST_ANSWER_MILLIS, FIRST_ANSWER_MILLIS);
@@ -155,81 +155,5 @@ final class CoreParts {
         stateFetcher.closed(topic);
         rounds.closed(topic);
         pushScheduler.closed(topic);
-    }
-
-    CoreContext context() {
-        return context;
-    }
-
-    Peers peers() {
-        return peers;
-    }
-
-    Membership membership() {
-        return membership;
-    }
-
-    Topics topics() {
-        return topics;
-    }
-
-    ConnectionPool links() {
-        return links;
-    }
-
-    PushScheduler pushScheduler() {
-        return pushScheduler;
-    }
-
-    ReceiptExchange receiptExchange() {
-        return receiptExchange;
-    }
-
-    ExchangeSender exchanges() {
-        return exchanges;
-    }
-
-    UrgentPulls urgent() {
-        return urgent;
-    }
-
-    StateFetcher stateFetcher() {
-        return stateFetcher;
-    }
-
-    ExchangeAnswers answers() {
-        return answers;
-    }
-
-    Receiver receiver() {
-        return receiver;
-    }
-
-    AgreementTracker agreement() {
-        return agreement;
-    }
-
-    GracefulLeave leave() {
-        return leave;
-    }
-
-    LinkEvents linkEvents() {
-        return linkEvents;
-    }
-
-    LocalWrites writes() {
-        return writes;
-    }
-
-    Modes modes() {
-        return modes;
-    }
-
-    Timers timers() {
-        return timers;
-    }
-
-    WriterHistories histories() {
-        return histories;
     }
 }

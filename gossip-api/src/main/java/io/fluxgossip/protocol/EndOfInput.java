@@ -1,18 +1,9 @@
 package io.fluxgossip.protocol;
 
-import io.fluxgossip.protocol.broadcast.PushScheduler;
-import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.FollowUp;
-import io.fluxgossip.protocol.exchange.AgreementTracker;
-import io.fluxgossip.protocol.exchange.ExchangeSender;
-import io.fluxgossip.protocol.exchange.StateFetcher;
-import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.membership.Membership;
-import io.fluxgossip.protocol.receipt.ReceiptExchange;
 import io.fluxgossip.protocol.topic.OpenTopic;
-import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
 import java.util.Set;
 
@@ -21,37 +12,15 @@ final class EndOfInput {
 
     private static final List<FollowUp> STEPS = List.of(FollowUp.values());
 
-    private final CoreContext context;
-    private final Timers timers;
-    private final WriterHistories histories;
-    private final Modes modes;
-    private final ExchangeSender exchanges;
-    private final Membership membership;
-    private final Topics topics;
-    private final ConnectionPool links;
-    private final StateFetcher stateFetcher;
-    private final AgreementTracker agreement;
-    private final ReceiptExchange receiptExchange;
-    private final PushScheduler pushScheduler;
+    private final CoreParts parts;
 
     EndOfInput(CoreParts parts) {
-        context = parts.context();
-        timers = parts.timers();
-        histories = parts.histories();
-        modes = parts.modes();
-        exchanges = parts.exchanges();
-        membership = parts.membership();
-        topics = parts.topics();
-        links = parts.links();
-        stateFetcher = parts.stateFetcher();
-        agreement = parts.agreement();
-        receiptExchange = parts.receiptExchange();
-        pushScheduler = parts.pushScheduler();
+        this.parts = parts;
     }
 
     /** Processes an input; returns its effects. */
     List<Effect> process(long now, Runnable input) {
-        context.begin(now);
+        parts.context.begin(now);
         input.run();
         return finish();
     }
@@ -59,12 +28,12 @@ final class EndOfInput {
     /** An input has been processed; returns its effects. */
     List<Effect> finish() {
         settle();
-        return context.takeEffects();
+        return parts.context.takeEffects();
     }
 
     /** What a step leaves to one before it, or to itself, is done after the next input. */
     private void settle() {
-        Set<FollowUp> due = context.due();
+        Set<FollowUp> due = parts.context.due();
         if (due.isEmpty()) {
             return;
         }
@@ -78,51 +47,51 @@ final class EndOfInput {
     private void run(FollowUp step) {
         switch (step) {
             case CLOCK -> reviewClock();
-            case MODES -> modes.adoptReceived();
-            case CONTACTS -> exchanges.contactWaiting();
+            case MODES -> parts.modes.adoptReceived();
+            case CONTACTS -> parts.exchanges.contactWaiting();
             case MEMBERS -> reviewMembers();
-            case NEEDS -> links.keep(pushScheduler.needs());
+            case NEEDS -> parts.links.keep(parts.pushScheduler.needs());
             case CONNECTIONS -> reviewConnections();
-            case FETCHES -> stateFetcher.resume();
-            case AGREEMENT -> agreement.report();
-            case RECEIPTS -> receiptExchange.review();
-            case PUSHES -> pushScheduler.flush();
+            case FETCHES -> parts.stateFetcher.resume();
+            case AGREEMENT -> parts.agreement.report();
+            case RECEIPTS -> parts.receiptExchange.review();
+            case PUSHES -> parts.pushScheduler.flush();
         }
     }
 
     private void reviewClock() {
-        long sleptMillis = context.physicalClock().takeSlept();
-        if (!context.physicalClock().isStepUndecided()) {
-            topics.all().forEach(topic -> topic.stepDecided(sleptMillis));
+        long sleptMillis = parts.context.physicalClock().takeSlept();
+        if (!parts.context.physicalClock().isStepUndecided()) {
+            parts.topics.all().forEach(topic -> topic.stepDecided(sleptMillis));
         }
         if (sleptMillis > 0) {
-            timers.expireAll();
+            parts.timers.expireAll();
         }
-        histories.review();
+        parts.histories.review();
     }
 
     private void reviewMembers() {
-        if (membership.settle()) {
+        if (parts.membership.settle()) {
             membersChanged();
         }
     }
 
     private void reviewConnections() {
-        links.settle();
-        links.takeGone().forEach(this::noteGone);
+        parts.links.settle();
+        parts.links.takeGone().forEach(this::noteGone);
     }
 
     private void noteGone(PeerLink link) {
-        pushScheduler.linkGone(link);
-        stateFetcher.noteGone(link);
-        membership.gone(link.peer());
-        receiptExchange.gone(link.peer());
+        parts.pushScheduler.linkGone(link);
+        parts.stateFetcher.noteGone(link);
+        parts.membership.gone(link.peer());
+        parts.receiptExchange.gone(link.peer());
     }
 
     /** Others are taken to be there than before. */
     void membersChanged() {
-        topics.all().forEach(OpenTopic::membersChanged);
-        pushScheduler.membersChanged();
-        receiptExchange.inquiries().membersChanged();
+        parts.topics.all().forEach(OpenTopic::membersChanged);
+        parts.pushScheduler.membersChanged();
+        parts.receiptExchange.inquiries().membersChanged();
     }
 }

@@ -55,8 +55,8 @@ public final class GossipCore {
 
     public GossipCore(NodeConfig config, RandomGenerator random) {
         parts = new CoreParts(config, random);
-        context = parts.context();
-        topics = parts.topics();
+        context = parts.context;
+        topics = parts.topics;
         end = new EndOfInput(parts);
         lifecycle = new CoreLifecycle(parts, end);
     }
@@ -91,17 +91,17 @@ public final class GossipCore {
 
     /** Whether no peer owes an answer, has a push under way or is still to be sent something. */
     public boolean isQuiet() {
-        return parts.links().isQuiet();
+        return parts.links.isQuiet();
     }
 
     /** Member states by name, this node's among them; empty if members are given from outside. */
     public NavigableMap<String, MemberState> memberStates() {
-        return parts.membership().memberStates();
+        return parts.membership.memberStates();
     }
 
     /** How slow this node finds itself to be, 0 to 8: Lifeguard's local health multiplier. */
     public int localHealth() {
-        return parts.membership().localHealth();
+        return parts.membership.localHealth();
     }
 
     /** The senders of an event topic. */
@@ -121,12 +121,12 @@ public final class GossipCore {
      * #members} sets the members.
      */
     public List<Effect> join(long now, MemberState self) {
-        return end.process(now, () -> parts.membership().join(self));
+        return end.process(now, () -> parts.membership.join(self));
     }
 
     /** Changes the tags of this node. */
     public List<Effect> tag(long now, Map<String, String> tags) {
-        return end.process(now, () -> parts.membership().tag(tags));
+        return end.process(now, () -> parts.membership.tag(tags));
     }
 
     /**
@@ -138,8 +138,8 @@ public final class GossipCore {
         context.begin(now);
         if (!topics.contains(config.name())) {
             OpenTopic topic = parts.add(config, replica);
-            parts.modes().begin(topic);
-            parts.urgent().syncWithAll(topic);
+            parts.modes.begin(topic);
+            parts.urgent.syncWithAll(topic);
         }
         return end.finish();
     }
@@ -157,7 +157,7 @@ public final class GossipCore {
 
     /** All connected peers are asked about a topic at once, without waiting for a round: what they lack is sent. */
     public List<Effect> compare(long now, String topic) {
-        return end.process(now, () -> parts.urgent().syncWithAll(topics.get(topic)));
+        return end.process(now, () -> parts.urgent.syncWithAll(topics.get(topic)));
     }
 
     /**
@@ -197,7 +197,7 @@ public final class GossipCore {
     public Written write(long now, String topic, PendingWrite pending) {
         context.begin(now);
         List<Update> update = new ArrayList<>(1);
-        parts.writes().write(topics.get(topic), List.of(pending), update);
+        parts.writes.write(topics.get(topic), List.of(pending), update);
         context.add(new Effect.Changed(topic, update));
         return new Written(Objects.requireNonNull(update.get(0).entry()), end.finish());
     }
@@ -213,7 +213,7 @@ public final class GossipCore {
     public AllWritten write(long now, String topic, List<PendingWrite> pending) {
         context.begin(now);
         List<Update> updates = new ArrayList<>(pending.size());
-        WriteRefusedException refusal = parts.writes().writeUntilRefused(topics.get(topic), pending, updates);
+        WriteRefusedException refusal = parts.writes.writeUntilRefused(topics.get(topic), pending, updates);
         if (!updates.isEmpty()) {
             context.add(new Effect.Changed(topic, updates));
         }
@@ -227,27 +227,27 @@ public final class GossipCore {
      * @throws IllegalArgumentException if the scope is the cluster and the mode spreads by a topology that has no name
      */
     public List<Effect> switchTo(long now, String topic, Mode mode, Scope scope) {
-        return end.process(now, () -> parts.modes().switchTo(topics.get(topic), mode, scope));
+        return end.process(now, () -> parts.modes.switchTo(topics.get(topic), mode, scope));
     }
 
     /** Returns a topic to the mode of its configuration, on this node or on each node. */
     public List<Effect> resetMode(long now, String topic, Scope scope) {
-        return end.process(now, () -> parts.modes().reset(topics.get(topic), scope));
+        return end.process(now, () -> parts.modes.reset(topics.get(topic), scope));
     }
 
     /** Sets whether {@link Effect.Agreed} reports how many members hold what this node holds of a topic. */
     public List<Effect> watch(long now, String topic, boolean watched) {
-        return end.process(now, () -> parts.agreement().watch(topics.get(topic), watched));
+        return end.process(now, () -> parts.agreement.watch(topics.get(topic), watched));
     }
 
     /** From here on {@link Effect.Received} reports whether these members hold a write. */
     public List<Effect> seek(long now, String topic, Version version, Collection<NodeId> members) {
-        return end.process(now, () -> parts.receiptExchange().questions().seek(topic, version, members));
+        return end.process(now, () -> parts.receiptExchange.questions().seek(topic, version, members));
     }
 
     /** No caller waits for this write any more. */
     public void seekNoMore(String topic, Version version) {
-        parts.receiptExchange().questions().seekNoMore(topic, version);
+        parts.receiptExchange.questions().seekNoMore(topic, version);
     }
 
     /** Whether this node holds the write with exactly this version, or has received it if it is an event. */
@@ -262,12 +262,12 @@ public final class GossipCore {
      */
     public List<Effect> inquire(long now, String topic, Inquiry inquiry, long ticket, Collection<NodeId> members) {
         return end.process(
-                now, () -> parts.receiptExchange().inquiries().inquire(topics.get(topic), inquiry, ticket, members));
+                now, () -> parts.receiptExchange.inquiries().inquire(topics.get(topic), inquiry, ticket, members));
     }
 
     /** No caller waits for this inquiry any more. */
     public void inquireNoMore(String topic, Inquiry inquiry) {
-        parts.receiptExchange().inquiries().stop(topic, inquiry);
+        parts.receiptExchange.inquiries().stop(topic, inquiry);
     }
 
     /**
@@ -277,7 +277,7 @@ public final class GossipCore {
      */
     public List<Effect> members(long now, LiveView view) {
         context.begin(now);
-        parts.peers().set(view, context.nowMillis());
+        parts.peers.set(view, context.nowMillis());
         end.membersChanged();
         return end.finish();
     }
@@ -285,7 +285,7 @@ public final class GossipCore {
     /** This node's own state, null before it joins; safe from any thread. */
     @Nullable
     public MemberState memberState() {
-        return parts.membership().memberState();
+        return parts.membership.memberState();
     }
 
     /**
@@ -296,7 +296,7 @@ public final class GossipCore {
      * @param largestEntry that the peer takes, in bytes on the wire
      */
     public List<Effect> linkUp(long now, MemberState peer, boolean byUs, int largestEntry) {
-        return end.process(now, () -> parts.linkEvents().up(peer, byUs, largestEntry));
+        return end.process(now, () -> parts.linkEvents.up(peer, byUs, largestEntry));
     }
 
     /** Reports a connection to a peer that accepts entries of any size. */
@@ -306,12 +306,12 @@ public final class GossipCore {
 
     /** Reports a connection when the members are set by {@link #members}. */
     public List<Effect> linkUp(long now, NodeId peer, boolean byUs) {
-        return end.process(now, () -> parts.linkEvents().up(peer, byUs, Integer.MAX_VALUE));
+        return end.process(now, () -> parts.linkEvents.up(peer, byUs, Integer.MAX_VALUE));
     }
 
     /** Reports that a connection has closed. Its open requests will not be answered. */
     public List<Effect> linkDown(long now, NodeId peer) {
-        return end.process(now, () -> parts.linkEvents().down(peer));
+        return end.process(now, () -> parts.linkEvents.down(peer));
     }
 
     /** The connection that this node wanted to open did not come up. */
@@ -325,41 +325,41 @@ public final class GossipCore {
      * @param isRefused whether the machine of the peer has answered that nothing listens at the address
      */
     public List<Effect> unreachable(long now, NodeId peer, boolean isRefused) {
-        return end.process(now, () -> parts.linkEvents().unreachable(peer, isRefused));
+        return end.process(now, () -> parts.linkEvents.unreachable(peer, isRefused));
     }
 
     /** Another node answers at the address of this peer. */
     public List<Effect> addressTaken(long now, NodeId peer) {
-        return end.process(now, () -> parts.linkEvents().addressTaken(peer));
+        return end.process(now, () -> parts.linkEvents.addressTaken(peer));
     }
 
     /** Reports that the connection to a peer has room for one more message. */
     public List<Effect> ready(long now, NodeId peer) {
         context.begin(now);
-        parts.linkEvents().ready(peer);
+        parts.linkEvents.ready(peer);
         return end.finish();
     }
 
     /** A message of a peer has arrived. */
     public List<Effect> receive(long now, NodeId peer, Message.News news) {
         context.begin(now);
-        parts.receiver().receive(peer, news);
+        parts.receiver.receive(peer, news);
         return end.finish();
     }
 
     /** The peer did not answer the exchange that it owed. */
     public List<Effect> unanswered(long now, NodeId peer) {
-        return end.process(now, () -> parts.linkEvents().unanswered(peer));
+        return end.process(now, () -> parts.linkEvents.unanswered(peer));
     }
 
     /** A stream broke off; after a while it is asked for again, from what has arrived on. */
     public List<Effect> streamEnded(long now, NodeId peer, Message.Request request) {
-        return end.process(now, () -> parts.linkEvents().streamBroken(peer, request));
+        return end.process(now, () -> parts.linkEvents.streamBroken(peer, request));
     }
 
     /** A timer that was armed has run out. */
     public List<Effect> fired(long now, Timer timer) {
-        return end.process(now, () -> timer.on(parts.timers()));
+        return end.process(now, () -> timer.on(parts.timers));
     }
 
     /** Leaves at once: peers are sent what they lack, and this node is gone for them; see {@link #lifecycle}. */
@@ -377,16 +377,16 @@ public final class GossipCore {
     /** The answer to an exchange, with one response for each topic. Member updates of the request are merged. */
     public Answered answer(long now, NodeId peer, Message.Exchange exchange) {
         context.begin(now);
-        return new Answered(parts.answers().answer(peer, exchange), end.finish());
+        return new Answered(parts.answers.answer(peer, exchange), end.finish());
     }
 
     /** The reader that answers a request piece by piece. */
     public PieceReader pieces(NodeId peer, Message.Request request) {
-        return parts.answers().pieces(peer, request);
+        return parts.answers.pieces(peer, request);
     }
 
     /** Whether another piece is to be asked for. */
     public boolean wants(NodeId peer, Message.Request request) {
-        return parts.linkEvents().wants(peer, request);
+        return parts.linkEvents.wants(peer, request);
     }
 }

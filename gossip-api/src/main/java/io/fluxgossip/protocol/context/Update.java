@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Update(
         Bytes key, @Nullable Entry entry, @Nullable Entry previous, boolean dropped) {
 
-    /** Whether it is by this write that the key changed. */
+    /** Whether the key has changed to the write with this version. */
     public boolean isOf(@Nullable Version version) {
         return entry != null && entry.version().equals(version);
     }
