@@ -25,13 +25,13 @@ final class EndOfInput {
         return finish();
     }
 
-    /** An input has been processed; returns its effects. */
+    /** Does the work that an input has left, and returns all its effects. */
     List<Effect> finish() {
         settle();
         return parts.context.takeEffects();
     }
 
-    /** What a step leaves to one before it, or to itself, is done after the next input. */
+    /** Runs the due steps in their order. A step that becomes due after its turn runs after the next input. */
     private void settle() {
         Set<FollowUp> due = parts.context.due();
         if (due.isEmpty()) {
@@ -88,7 +88,7 @@ final class EndOfInput {
         parts.receiptExchange.gone(link.peer());
     }
 
-    /** Others are taken to be there than before. */
+    /** Informs the parts that members have joined or departed. */
     void membersChanged() {
         parts.topics.all().forEach(OpenTopic::membersChanged);
         parts.pushScheduler.membersChanged();

@@ -43,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each input has a time in milliseconds from a steady clock, which starts at the wall time of the node; {@link
  * #clockSet} reports a different wall time. The effects of an input must be performed in order before the next input.
  * The core is used by one thread at a time, and no message of a peer makes it throw. All randomness comes from the
- * given generator, so the same inputs have the same effects in every JVM.
+ * given generator.
+ *
+ * <p>Invariant: the same inputs with the same generator have the same effects, in every JVM.
  */
 public final class GossipCore {
 
@@ -99,7 +101,7 @@ public final class GossipCore {
         return parts.membership.memberStates();
     }
 
-    /** How slow this node finds itself to be, 0 to 8: Lifeguard's local health multiplier. */
+    /** Returns Lifeguard's local health multiplier, 0 to 8, which rises when this node misses answers. */
     public int localHealth() {
         return parts.membership.localHealth();
     }
@@ -130,7 +132,7 @@ public final class GossipCore {
     }
 
     /**
-     * Opens a topic, unless it is open already, and asks a peer for what is there.
+     * Opens a topic, unless it is open already, and requests its entries from the peers.
      *
      * @param replica empty, or read from a journal; the caller may read it from here on
      */
@@ -155,7 +157,7 @@ public final class GossipCore {
         return end.finish();
     }
 
-    /** All connected peers are asked about a topic at once, without waiting for a round: what they lack is sent. */
+    /** Compares a topic with all connected peers at once, and sends them the entries that they lack. */
     public List<Effect> compare(long now, String topic) {
         return end.process(now, () -> parts.urgent.syncWithAll(topics.get(topic)));
     }
@@ -176,8 +178,8 @@ public final class GossipCore {
     }
 
     /**
-     * How far this node's clock is ahead of those of the others, or behind if negative, in milliseconds; 0 if it is
-     * near them. Its writes are dated by theirs then.
+     * Returns the milliseconds by which this node's clock is ahead of those of the members; negative if it is behind,
+     * and 0 if it is close. With a difference, writes are dated by the members' clocks.
      */
     public long clockAheadMillis() {
         return context.physicalClock().aheadMillis();
@@ -271,7 +273,7 @@ public final class GossipCore {
     }
 
     /**
-     * The members that are taken to be alive. Until the first call there are none.
+     * Sets the members that are alive, for a core that does not detect them. Until the first call there are none.
      *
      * @param view this node among them or not
      */
@@ -367,7 +369,7 @@ public final class GossipCore {
         return lifecycle.leave(now);
     }
 
-    /** How this node finds its cluster, and leaves it. */
+    /** Returns the inputs for joining and leaving a cluster. */
     public CoreLifecycle lifecycle() {
         return lifecycle;
     }

@@ -70,7 +70,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     private volatile Disposable place = Disposables.disposed();
 
     /**
-     * A socket that is open.
+     * Adds the handlers of the protocol to an open socket.
      *
      * @param rate of the peer's address
      */
@@ -149,13 +149,13 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
 
     // Hello
 
-    /** The side that listens: a peer has set up an RSocket. */
+    /** On the side that listens: takes the RSocket that a peer has set up, and returns its responder. */
     Responder accepted(RSocket requester) {
         rsocket = requester;
         return responder;
     }
 
-    /** The side that dialled. */
+    /** On the side that dialled: exchanges hellos, and emits this connection when the peer has accepted. */
     Mono<Transport.Connection> sayHello(RSocket requester) {
         rsocket = requester;
         return introduction
@@ -175,15 +175,15 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         return Mono.defer(() -> Mono.<Hello>error(refusals.causeOf(failure))).subscribeOn(eventLoop);
     }
 
-    /** The dialling side does not believe who this node is. */
+    /** Closes the connection, since the side that dialled has refused the identity of this node. */
     void refusedByPeer(String reason) {
         refusals.hear(reason);
         close(reason);
     }
 
     /**
-     * The side that listens: what to answer before it knows the peer. The node learns of the link when the welcome is
-     * on its way.
+     * On the side that listens: answers one step of the handshake. The node is informed of the connection when the
+     * welcome has been sent.
      */
     Mono<Payload> introduced(Frame.Step step) {
         Frame answer = introduction.answerTo(step);
@@ -203,14 +203,14 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     }
 
     /**
-     * A frame for the peer, when the socket takes it. It becomes bytes when the peer wants it, and not before: bytes
-     * that wait would be lost with the connection.
+     * Emits a frame when the socket has room. It is encoded only on demand, since the buffer of a waiting frame would
+     * leak if the connection closed.
      */
     Mono<Payload> say(Frame frame) {
         return gate.room().thenReturn(frame).map(frames::write);
     }
 
-    /** Gives up a place when the peer is known, or gone. */
+    /** Sets the place among the unfinished handshakes. It is released after the hello, or when the socket closes. */
     void waitsAt(Disposable where) {
         place = where;
         socket.onDispose(where);
@@ -344,7 +344,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         socket.dispose();
     }
 
-    /** A peer that does not read is not waited for. */
+    /** Closes the connection when its frames are written, or after five seconds if the peer does not read them. */
     @Override
     public void finish(String reason) {
         LOG.debug("finishing {}: {}", this, reason);

@@ -24,17 +24,17 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
 
     private final Runnable opened;
 
-    /** Those that want to write, in the order in which they came. */
+    /** The writers that wait for room, in the order of their calls. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    /** Tells {@code opened}, once for each {@link #write}, that the socket takes more. */
+    /** Creates a handler that runs {@code opened} once after each {@link #write}, when the socket has room again. */
     WriteReadiness(Connection socket, Runnable opened) {
         this.socket = socket;
         this.loop = socket.channel().eventLoop();
         this.opened = opened;
     }
 
-    /** From any thread: writes something, and asks for room when that is done. */
+    /** From any thread: runs a write on the event loop, and then waits for room. */
     void write(Runnable something) {
         loop.execute(() -> {
             something.run();
@@ -43,7 +43,7 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** From any thread: completes on the event loop when the socket takes more, for one to write. */
+    /** From any thread: completes on the event loop when the socket has room for one more frame. */
     Mono<Void> room() {
         return Mono.create(sink -> {
             Runnable turn = sink::success;

@@ -41,7 +41,7 @@ public final class Loop {
     private final WaitingCalls waitingCalls = new WaitingCalls();
     private final WaitingCalls parkedCalls = new WaitingCalls();
 
-    /** Gone with the node, and with it whatever it was to do later. */
+    /** Runs the delayed tasks of the node. Closing the node cancels them. */
     private final Scheduler.Worker timer;
 
     private final long startMillis;
@@ -70,7 +70,7 @@ public final class Loop {
         this.loop = new SerialLoop(afterwards, UserThreads.scheduler("gossip-" + id.name() + "-loop")::schedule);
     }
 
-    /** Once, before the first input. */
+    /** Sets the handler that performs effects. Called once, before the first input. */
     public void carryOutBy(Effect.Handler handler) {
         effects = handler;
     }
@@ -79,7 +79,9 @@ public final class Loop {
         return id;
     }
 
-    /** The time of inputs: it begins as the machine's clock, in milliseconds since the epoch, and goes on evenly. */
+    /**
+     * Returns the time of inputs in milliseconds. It begins at the machine's clock, and is not affected if that is set.
+     */
     public long now() {
         return startMillis + TimeUnit.NANOSECONDS.toMillis(timers.now(TimeUnit.NANOSECONDS) - startNanos);
     }
@@ -112,7 +114,7 @@ public final class Loop {
         writable = false;
     }
 
-    /** Fails for a write that comes too late. */
+    /** Fails if the node has stopped accepting writes. */
     public void checkWritable() {
         if (!writable) {
             throw new NodeClosedException(id.toString());
@@ -281,7 +283,7 @@ public final class Loop {
         return question.call();
     }
 
-    /** No input is taken any more; {@code last} runs after those that were, within the loop. */
+    /** Stops accepting inputs. {@code last} runs within the loop, after the inputs that were accepted. */
     public void close(Runnable last) {
         run(() -> {
             closed = true;

@@ -12,6 +12,8 @@ import reactor.util.Loggers;
  * Runs tasks one after the other without a thread of its own: the thread that submits a task while none is running runs
  * it, and what other threads submit meanwhile. No thread waits.
  *
+ * <p>Invariant: exactly one thread runs tasks while {@code waiting} is above 0, and none otherwise.
+ *
  * <p>Tasks run in turns of bounded length, each followed by the follow-up work. If other threads keep the queue filled,
  * the thread of a caller passes the loop to a thread of the node after one turn.
  */

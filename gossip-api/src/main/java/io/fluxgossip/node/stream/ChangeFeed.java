@@ -63,7 +63,7 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
     private final Subscribers subscribers;
     private final ConflatedTask reading;
 
-    /** Keys that have changed and were not read since, in the order in which they were named; each is there once. */
+    /** Changed keys that have not been read from the store yet, oldest first, each once. */
     private final Queue<K> named = Queues.<K>unboundedMultiproducer().get();
 
     /** The keys of {@link #named} as a set, which bounds that queue by the number of keys. */
@@ -209,12 +209,12 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
         return open;
     }
 
-    /** How many keys have been named until now. */
+    /** Returns the number of changed keys that have been collected so far. */
     public long named() {
         return namedCount.get();
     }
 
-    /** The newest state; null if that is still being made: then subscribers are woken later. */
+    /** Returns the newest state; null while the first one is being created. Subscribers are woken when it is ready. */
     @Nullable
     State<K, V> state() {
         if (state == null) {

@@ -109,7 +109,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private volatile DoubleSupplier duplicateShare = () -> 0;
 
     /**
-     * How a topic begins and ends.
+     * The signals for opening and closing a topic.
      *
      * @param content fills the replica before the topic is opened; null if the storage has nothing of it
      * @param gate opens when the topic is ready
@@ -122,7 +122,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
      * Creates a topic that is about to be opened.
      *
      * @param merged what its entries are merged to; null if each is a value by itself
-     * @param times measures how long writes take; null if nobody wants to know
+     * @param times measures how long writes take; null without a meter registry
      */
     public LocalTopic(
             Loop loop,
@@ -335,7 +335,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return awaited.or(closed.asMono().publishOn(loop.delivery()).then(Mono.never()));
     }
 
-    /** Whether it is closed, or being closed. */
+    /** Whether the topic is closed, or is being closed. */
     public boolean isClosed() {
         return inlet.isClosed();
     }
@@ -410,7 +410,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return Math.max(whole.lagMillis(), agreement.lagMillis());
     }
 
-    /** Within the loop, at once when it changes. */
+    /** Passes a changed agreement to its subscribers. Called within the loop. */
     public void agreed(Effect.Agreed now) {
         agreement.changed(now);
     }
@@ -470,7 +470,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return windows.flux(subscriber -> new Latest<>(subscriber, windows, () -> window));
     }
 
-    /** The adaptive mode gathers writes for another time. */
+    /** Sets the time for which the adaptive mode collects writes. */
     public void windowChanged(Duration to) {
         window = to;
         windows.changed();

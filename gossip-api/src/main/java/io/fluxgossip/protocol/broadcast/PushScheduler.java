@@ -57,7 +57,7 @@ public final class PushScheduler {
 
     // Strategies
 
-    /** Takes the strategy that a topic's present mode asks for. */
+    /** Selects the strategy for the current mode of a topic. */
     public void choose(OpenTopic topic) {
         topic.missingUpdates().waitAsUsual();
         strategies.put(
@@ -72,7 +72,7 @@ public final class PushScheduler {
                 : List.of());
     }
 
-    /** A topic was opened, or its mode or those who have opened it have changed. */
+    /** Reviews the connections that a topic needs, after a change of its mode or its holders. */
     public void needsChanged(OpenTopic topic) {
         needs.changed(topic);
         links.needsChanged();
@@ -97,7 +97,7 @@ public final class PushScheduler {
         }
     }
 
-    /** A peer does not want to be pushed to. */
+    /** Stops pushing a topic to a peer that has asked for that. */
     public void pruned(NodeId from, OpenTopic topic) {
         strategies.of(topic).pruned(from);
     }
@@ -117,7 +117,7 @@ public final class PushScheduler {
         }
     }
 
-    /** A peer wants to be pushed to. */
+    /** Resumes pushing a topic to a peer that has asked for that. */
     public void grafted(NodeId from, OpenTopic topic) {
         strategies.of(topic).grafted(from);
     }

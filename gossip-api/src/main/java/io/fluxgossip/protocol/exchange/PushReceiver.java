@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes what peers push: entries, announcements, and whether a peer wants them.
+ * Processes fire-and-forget messages about entries: pushes, announcements, and requests to stop pushing.
  *
- * <p>A link is null if the connection went down meanwhile: entries still count, but there is nobody to ask.
+ * <p>A link is null if the connection went down meanwhile: entries are still applied, but nothing is requested.
  */
 public record PushReceiver(
         CoreContext context, Topics topics, PushScheduler pushScheduler, Repairs repairs, RunApplier runs) {

@@ -31,10 +31,10 @@ public final class RunApplier {
     private final PushScheduler pushScheduler;
     private final PullRequests pulls;
 
-    /** What has changed in the built-in topic and is not taken yet. */
+    /** Updates of the built-in topic of modes, until {@link #takeModeUpdates} removes them. */
     private final SmallList<Update> modeUpdates = new SmallList<>();
 
-    /** The meaning of a run for the rest of that history at the peer. */
+    /** Whether the sender of a segment holds the whole history before it. */
     enum Claim {
         HOLDS_ALL_BEFORE,
         HAS_GAPS
@@ -95,7 +95,7 @@ public final class RunApplier {
         return known;
     }
 
-    /** The peer holds what was deleted while it was away, or remembers deletes, and all that is forgotten here. */
+    /** Informs a peer that writes which it has sent are purged here, so that it removes them too. */
     private void tellOver(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> over) {
         long gcWatermark = topic.replica().gcWatermark();
         List<Run> ends = over.stream()
@@ -105,7 +105,7 @@ public final class RunApplier {
         pushScheduler.send(peer, new Message.Push(topic.name(), new Delta(ends)));
     }
 
-    /** Tells of changes: subscribers, or this node itself of the built-in topic. */
+    /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */
     void report(OpenTopic topic, List<Update> updates) {
         topic.changed(updates);
         updates.addAll(topic.makeRoom(updates));
@@ -122,7 +122,7 @@ public final class RunApplier {
         context.count(Counter.ENTRIES_DUPLICATE, outcome.duplicate());
     }
 
-    /** Later writes here come after what was seen; what is too far ahead is not believed. */
+    /** Advances the clock beyond the received timestamps, except for those that are too far in the future. */
     private void observe(Run run) {
         List<Entry> entries = run.entries();
         int last = entries.size() - 1;

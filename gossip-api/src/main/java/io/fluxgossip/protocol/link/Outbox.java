@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What an input leaves to be sent at its end: links that may have a message, and peers that are asked something. */
+/** Collects the connections that may have a message, and the peers to probe, until the end of an input. */
 public final class Outbox implements MemberMessenger {
 
     private final CoreContext context;
@@ -23,7 +23,7 @@ public final class Outbox implements MemberMessenger {
         this.links = links;
     }
 
-    /** The link may have something to send. */
+    /** Marks a connection that may have a message to send. */
     public void wake(PeerLink link) {
         woken.add(link);
         context.due(FollowUp.PUSHES);
@@ -64,7 +64,7 @@ public final class Outbox implements MemberMessenger {
         return links.up().stream().map(PeerLink::peer).toList();
     }
 
-    /** Links that may have something to send, until {@link #clear}. */
+    /** Returns the marked connections, until {@link #clear}. */
     public Set<PeerLink> woken() {
         return woken;
     }
@@ -73,7 +73,7 @@ public final class Outbox implements MemberMessenger {
         woken.clear();
     }
 
-    /** The connection is gone. */
+    /** Removes the mark of a connection that has closed. */
     public void forget(PeerLink link) {
         woken.remove(link);
     }

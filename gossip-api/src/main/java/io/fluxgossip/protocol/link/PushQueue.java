@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushQueue {
 
-    /** Probes and acknowledgements that wait, at most. */
+    /** Largest number of probes and acknowledgements that wait for one peer. */
     private static final int MAX_URGENT = 64;
 
-    /** A peer that names more origins than this is sent everything again. */
+    /** Largest number of repeated watermarks that are counted. Beyond it the counts begin again. */
     private static final int MAX_UNMOVED = 10_000;
 
     private final Map<String, SendCursors> backlogs = new SparseMap<>();
@@ -33,13 +33,13 @@ public final class PushQueue {
     /** Origins to announce, by topic. */
     private final Map<String, Set<NodeId>> announcements = new SparseMap<>();
 
-    /** Topics that the peer is to push to us no more. */
+    /** Topics for which the peer is to be asked to stop pushing. */
     private final Set<String> prunes = new SparseSet<>();
 
     /** Probes and acknowledgements. */
     private final Set<Message.Notice> urgent = new SparseSet<>();
 
-    /** How often the peer has shown the same watermark, by topic and origin. */
+    /** The number of times that the peer has reported the same watermark, by topic and origin. */
     private final Map<Gaps.Gap, Unmoved> unmoved = new SparseMap<>();
 
     private boolean ready;
@@ -68,17 +68,17 @@ public final class PushQueue {
 
     // Cursors
 
-    /** The history of an origin went on, and the peer is believed to hold it up to {@code cursor}. */
+    /** Notes new writes of an origin, whose history the peer is assumed to hold up to {@code cursor}. */
     public void extend(String topic, NodeId origin, long cursor, int changes) {
         sendCursors(topic).extended(origin, cursor, changes);
     }
 
-    /** The peer holds less than it was believed to. */
+    /** Moves a cursor back, since the peer holds less than was assumed. */
     public void lower(String topic, NodeId origin, long to) {
         sendCursors(topic).lower(origin, to);
     }
 
-    /** The peer holds the history at least up to here, since it sent it. */
+    /** Moves a cursor forward to a timestamp that the peer has sent, and therefore holds. */
     public void raise(String topic, NodeId origin, long to, long watermark) {
         SendCursors sendCursors = backlogs.get(topic);
         if (sendCursors != null) {
@@ -100,7 +100,8 @@ public final class PushQueue {
     }
 
     /**
-     * Whether to send the peer, which holds {@code theirs} of an origin, the rest: at the 1st, 2nd, 4th, 8th... time.
+     * Counts that the peer has reported the watermark {@code theirs}, and returns whether the rest is sent: at the 1st,
+     * 2nd, 4th, 8th... report.
      */
     public boolean isWorthSending(String topic, NodeId origin, long theirs) {
         if (unmoved.size() > MAX_UNMOVED) {
@@ -114,7 +115,7 @@ public final class PushQueue {
 
     // Notices
 
-    /** The rest of this topic may be sent. */
+    /** Allows the backlog of this topic to be sent. */
     public void release(String topic) {
         released.add(topic);
     }
@@ -129,14 +130,14 @@ public final class PushQueue {
         prunes.add(topic);
     }
 
-    /** The peer is to be sent this before anything else; what waits beyond the limit is left out. */
+    /** Adds a message that is sent before all pushes. It is dropped if {@value #MAX_URGENT} are waiting. */
     public void addUrgent(Message.Notice notice) {
         if (urgent.size() < MAX_URGENT) {
             urgent.add(notice);
         }
     }
 
-    /** Whether something may be sent as soon as the peer takes it. */
+    /** Whether a message waits for the connection to have room. */
     public boolean hasNotices() {
         return !(released.isEmpty() && announcements.isEmpty() && urgent.isEmpty() && prunes.isEmpty());
     }
@@ -145,19 +146,19 @@ public final class PushQueue {
         return pollFirst(urgent);
     }
 
-    /** A topic that the peer is not to push any more. */
+    /** Removes and returns the next topic that the peer is to stop pushing; null if there is none. */
     @Nullable
     public String pollPrune() {
         return pollFirst(prunes);
     }
 
-    /** The topic whose turn it is. */
+    /** Removes and returns the next topic whose backlog may be sent; null if there is none. */
     @Nullable
     public String pollReleased() {
         return pollFirst(released);
     }
 
-    /** The topic that has waited for the longest time. */
+    /** Removes and returns the oldest announcement; null if there is none. */
     @Nullable
     public Announcement pollAnnouncement() {
         Map.Entry<String, Set<NodeId>> first = pollFirst(announcements.entrySet());
@@ -174,13 +175,13 @@ public final class PushQueue {
         return first;
     }
 
-    /** What the peer lacks of a topic, if that is the end of one history; null otherwise. */
+    /** Returns the backlog of a topic if it is the end of a single history; null otherwise. */
     public @Nullable Lacking lacking(String topic) {
         SendCursors sendCursors = backlogs.get(topic);
         return sendCursors == null ? null : sendCursors.lacking();
     }
 
-    /** The peer is sent all that it lacks of a topic. */
+    /** Removes the backlog of a topic, when a push contains all of it. */
     public void complete(String topic) {
         backlogs.remove(topic);
     }
@@ -208,7 +209,7 @@ public final class PushQueue {
         return pushedLast;
     }
 
-    /** The topic that was chosen last. */
+    /** Notes whether the last message that was selected is a push. */
     public void noteChosen(boolean push) {
         pushedLast = push;
     }
@@ -227,7 +228,7 @@ public final class PushQueue {
 
     // Readiness and times
 
-    /** Whether the peer takes something now. */
+    /** Whether the connection has room for a message. */
     public boolean isReady() {
         return ready;
     }
@@ -236,7 +237,7 @@ public final class PushQueue {
         ready = true;
     }
 
-    /** Something is sent at this time. */
+    /** Notes that a message is sent. The connection has no room until {@link #becomeReady}. */
     public void noteSent(long nowMillis, boolean push) {
         ready = false;
         sentMillis = nowMillis;
@@ -245,17 +246,17 @@ public final class PushQueue {
         }
     }
 
-    /** When something was last sent. */
+    /** Returns the time of the last message. */
     public long sentMillis() {
         return sentMillis;
     }
 
-    /** When a delta was last sent. */
+    /** Returns the time of the last push. */
     long pushedMillis() {
         return pushedMillis;
     }
 
-    /** By when the peer says something about what it was sent, if it says anything. */
+    /** Returns the time until which the peer may still answer the last push. */
     long feedbackUntilMillis() {
         return feedbackUntilMillis;
     }

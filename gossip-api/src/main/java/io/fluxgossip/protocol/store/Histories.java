@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Histories {
 
-    /** Origins that are remembered after they were retired. */
+    /** Largest number of retired origins whose watermark is remembered. */
     private static final int MAX_RETIRED = 16_384;
 
     private static final int MOST_LATELY_RETIRED = 1_024;
 
-    /** Origins of which something was refused, before one is forgotten. */
+    /** Largest number of origins, and of keys, whose refused writes are remembered. */
     private static final int MAX_REFUSED_ORIGINS = 1_024;
 
     private final GcWatermark gc;
@@ -79,8 +79,8 @@ final class Histories {
     }
 
     /**
-     * The history of an origin, to be sent to others; null if nothing is known. A retired history only shows how far it
-     * was known: a peer with a gap before that learns that nothing in it counts.
+     * Returns the history of an origin for sending; null if the origin is unknown. A retired history has only its last
+     * watermark, from which a peer with a gap learns that all earlier writes are superseded.
      */
     @Nullable
     History toTell(NodeId origin) {
@@ -123,7 +123,7 @@ final class Histories {
         return lastOfLife.getOrDefault(life, life);
     }
 
-    /** A history has begun: the node does not go on with the one before. */
+    /** Notes a new history of a node, which ends its previous one. */
     private void noteBegun(NodeId origin) {
         NodeId before = last(origin.life());
         if (before.compareTo(origin) < 0) {
@@ -178,7 +178,7 @@ final class Histories {
 
     // How much is known
 
-    /** How much of an origin's history is held, whether or not it is listed. */
+    /** Returns the watermark of an origin, also of a retired one. */
     long watermark(NodeId origin) {
         History history = listed.get(origin);
         return history == null ? retiredUpTo(origin) : history.watermark();
@@ -195,12 +195,12 @@ final class Histories {
         return history == null ? retiredUpTo(origin) : history.knownUpTo();
     }
 
-    /** Takes note of how much of a history is known. */
+    /** Notes that all writes of a history in {@code (after, upTo]} are known. */
     void cover(History history, long after, long upTo) {
         change(history, ranges -> ranges.cover(after, upTo));
     }
 
-    /** Takes note of an entry of a history that is known and not held. */
+    /** Notes a refused write whose key is unknown. */
     void refuse(History history, long timestamp) {
         change(history, ranges -> ranges.refuse(timestamp));
     }
@@ -249,7 +249,7 @@ final class Histories {
         }
     }
 
-    /** Peers are to send refused entries once more. */
+    /** Forgets which entries were refused, so that peers send them again. */
     void askForRefused() {
         refused.clear();
         for (History history : List.copyOf(listed.values())) {
@@ -258,7 +258,9 @@ final class Histories {
         }
     }
 
-    /** Counts histories with refused entries, and moves the share of the digest that a history has. */
+    /**
+     * Changes the received ranges of a history, and updates the hash of the digest and the count of {@link #lacking}.
+     */
     private void change(History history, Consumer<ReceivedRanges> step) {
         long before = history.watermark();
         int lackedBefore = history.ranges().lacksRefused() ? 1 : 0;
@@ -276,7 +278,7 @@ final class Histories {
 
     // Digests
 
-    /** How much of each origin is held. */
+    /** Returns the watermarks of all listed origins. */
     Digest digest() {
         NavigableMap<NodeId, Long> watermarks = new TreeMap<>();
         for (History history : listed.values()) {
@@ -294,7 +296,7 @@ final class Histories {
         return new Digest(known);
     }
 
-    /** The part of another digest that is ahead of this one, with what is known of it. */
+    /** Returns the origins of which {@code theirs} has more, each with the timestamp that is known here. */
     Digest behind(Digest theirs) {
         NavigableMap<NodeId, Long> lacking = new TreeMap<>();
         theirs.watermarks().forEach((origin, watermark) -> {
@@ -325,13 +327,13 @@ final class Histories {
         return lacking > 0;
     }
 
-    /** Whether something was refused of which not even the versions are known. */
+    /** Whether refused writes are missing whose versions are not remembered. */
     boolean lacksMore() {
         return lacksRefused()
                 && listed.values().stream().anyMatch(history -> history.ranges().lacksMore());
     }
 
-    /** The share in the state of all writes that were refused. */
+    /** Returns the part of the hash of the state that the refused writes would add. */
     long refusedSum() {
         long sum = 0;
         for (History history : lacksRefused() ? listed.values() : List.<History>of()) {

@@ -52,7 +52,7 @@ public final class History {
         return ranges.watermark();
     }
 
-    /** The watermark, counted on over what was refused. */
+    /** Returns the timestamp up to which each write is held, superseded or refused. */
     long knownUpTo() {
         return ranges.knownUpTo();
     }
@@ -62,7 +62,7 @@ public final class History {
         return gc;
     }
 
-    /** How much is held. */
+    /** Returns the ranges of timestamps that have been received. */
     ReceivedRanges ranges() {
         return ranges;
     }
@@ -84,9 +84,9 @@ public final class History {
         return entries.size() == 0 && deleted.size() == 0;
     }
 
-    // Writes that count
+    // Current writes
 
-    /** Takes an entry in; none that still counts may have its timestamp. */
+    /** Adds an entry. No current write of this history may have its timestamp. */
     void add(Entry entry) {
         entries.add(entry);
     }
@@ -96,12 +96,12 @@ public final class History {
         entries.remove(entry.timestamp());
     }
 
-    /** Takes one in the place of another with the same version. */
+    /** Replaces the entry that has the same version. */
     void replace(Entry entry) {
         entries.replace(entry);
     }
 
-    /** Takes in a delete whose key is not kept. */
+    /** Adds a delete of which only the hash of the key is stored. */
     void addDormant(long keyHash, long timestamp) {
         deleted.add(keyHash, timestamp);
     }
@@ -110,7 +110,7 @@ public final class History {
         deleted.remove(timestamp);
     }
 
-    /** Forgets deletes up to a timestamp, and returns them. */
+    /** Removes the dormant tombstones up to a timestamp, and returns them. */
     List<DormantTombstone> takeDormant(long upTo) {
         List<DormantTombstone> taken = deleted.between(0, upTo);
         deleted.removeUpTo(upTo);
@@ -119,19 +119,19 @@ public final class History {
 
     // What is known
 
-    /** The entry that counts with this timestamp; null if there is none. */
+    /** Returns the current entry with this timestamp; null if there is none. */
     @Nullable
     Entry find(long timestamp) {
         int place = entries.placeOf(timestamp);
         return place == Timeline.NONE ? null : entries.get(place);
     }
 
-    /** Whether this very write is known here as the last one to its key. */
+    /** Whether the write with this timestamp is the last known one of its key. */
     boolean tells(long timestamp) {
         return entries.holds(timestamp) || deleted.holds(timestamp);
     }
 
-    /** The last timestamp up to this one that counts; 0 if there is none. */
+    /** Returns the timestamp of the last current write up to this timestamp; 0 if there is none. */
     long lastUpTo(long timestamp) {
         return Math.max(lastUpTo(timestamp, entries), lastUpTo(timestamp, deleted));
     }
@@ -141,24 +141,21 @@ public final class History {
         return place == Timeline.NONE ? 0 : timeline.timestamp(place);
     }
 
-    /**
-     * The timestamps beyond one of all writes that are known to be the last to their keys, in no order; also of those
-     * that were refused.
-     */
+    /** Passes the timestamps of all current and refused writes after {@code after} to the reader, in no order. */
     void timestampsBeyond(long after, LongConsumer reader) {
         entries.timestampsAfter(after, reader);
         deleted.timestampsAfter(after, reader);
         ranges.refusedBeyond(after).forEach(reader::accept);
     }
 
-    /** The sum of the shares that this history has in the state beyond a timestamp. */
+    /** Returns the part of the hash of the state that comes from the writes after a timestamp. */
     long sumBeyond(long after) {
         long[] sum = {0};
         timestampsBeyond(after, timestamp -> sum[0] += Hashing.hash(hash, timestamp));
         return sum[0];
     }
 
-    /** How many entries are beyond this; no more than a bound. */
+    /** Counts the entries after a timestamp, and stops at {@code bound}. */
     int countBeyond(long timestamp, int bound) {
         return entries.countAfter(timestamp, bound);
     }
@@ -170,7 +167,7 @@ public final class History {
     // Excerpts
 
     /**
-     * Writes that are not in a filter, in runs that claim no more than is held here without a gap.
+     * Cuts segments with the writes that a filter lacks. A segment is marked as complete only up to the watermark.
      *
      * @param runs receives them
      * @return whether all of them fitted
@@ -181,7 +178,7 @@ public final class History {
         return held.notIn(filter, budget, true, runs) && beyond.notIn(filter, budget, false, runs);
     }
 
-    /** Entries that count in the stretch of a run, and are not in the run. */
+    /** Returns the current entries in the range of a segment that the segment does not contain. */
     List<Entry> heldBut(Run run) {
         List<Entry> held = new ArrayList<>();
         List<Entry> told = run.entries();
@@ -201,7 +198,8 @@ public final class History {
     }
 
     /**
-     * The run {@code (after, upTo]}, or the longest prefix of it that fits; null if that is empty and claims nothing.
+     * Returns the segment {@code (after, upTo]}, or its longest beginning that fits the budget; null if that would
+     * cover no timestamp.
      */
     @Nullable
     public Run cut(long after, long upTo, Budget budget) {

@@ -90,7 +90,7 @@ final class KeyIndex {
         entries.forEach(entry -> account.replace(null, entry));
     }
 
-    /** Keys that have no value, and are kept. */
+    /** Returns the number of tombstones that still have their key. */
     int tombstones() {
         return tombstones;
     }
@@ -100,7 +100,8 @@ final class KeyIndex {
     }
 
     /**
-     * How long before this timestamp the key was written last; {@link Entry#NONE_SEEN} if it is not known.
+     * Returns the milliseconds between the last write of a key and this timestamp; {@link Entry#NONE_SEEN} if no write
+     * is known.
      *
      * @param held what is held of the key
      */
@@ -125,7 +126,7 @@ final class KeyIndex {
         return Hashing.hash(history.hash(), timestamp);
     }
 
-    /** A write takes the place of what is held of its key. */
+    /** Stores an entry in place of the previous write of its key. */
     Update put(Entry entry, History history) {
         Entry held = entries.put(entry);
         long keyHash = entry.key().longHash();
@@ -145,7 +146,7 @@ final class KeyIndex {
         return Update.of(entry, held);
     }
 
-    /** The key was deleted once, and is written or deleted again. */
+    /** Supersedes the dormant tombstone of a key, if it has one. */
     private void replaceDormant(long keyHash, History later, long laterTimestamp) {
         History old = deletedKeys.historyOf(keyHash);
         if (old != null) {
@@ -155,7 +156,7 @@ final class KeyIndex {
         }
     }
 
-    /** A write that does not count any more, and the one that is about to be added to its history in its place. */
+    /** Notes that a write is superseded by a later one, which is about to be added to its history. */
     private void supersede(long keyHash, History old, long timestamp, History later, long laterTimestamp) {
         superseded.add(keyHash, old, timestamp, later, laterTimestamp);
         if (old != later) {
@@ -178,7 +179,7 @@ final class KeyIndex {
         return history;
     }
 
-    /** Nothing is held of the key any more, nor remembered; its history, which is returned, may have nothing left. */
+    /** Removes an entry and returns its history, which may be empty now. */
     private History takeOut(Entry entry) {
         History history = retract(entry, histories.of(entry.origin()));
         entries.remove(entry.key());
@@ -191,30 +192,30 @@ final class KeyIndex {
         histories.retireIfOver(takeOut(entry));
     }
 
-    /** The same write, in another shape. */
+    /** Replaces the held entry with another form of the same write, such as an expired one. */
     void replace(Entry entry) {
         histories.of(entry.origin()).replace(entry);
         Entry held = entries.put(entry);
         count(held, entry);
     }
 
-    /** Whether the key of this delete has a value, or what is left of one. */
+    /** Whether an entry is held for the key of this delete. */
     boolean holds(DormantTombstone tombstone) {
         return entries.find(tombstone.keyHash()) != null;
     }
 
-    /** Whether anything is known of a key, be it that it was deleted. */
+    /** Whether a write or a delete of this key is known. */
     boolean isKnown(long keyHash) {
         return lastOf(keyHash) != null;
     }
 
-    /** The last write to a key that is known, be it a delete; null if none is. */
+    /** Returns the version of the last known write or delete of a key; null if there is none. */
     private @Nullable Version lastOf(long keyHash) {
         Entry held = entries.find(keyHash);
         return held == null ? deletionOf(keyHash) : held.version();
     }
 
-    /** The delete that is remembered without its key; null if there is none. */
+    /** Returns the version of the dormant tombstone of a key; null if there is none. */
     @Nullable
     Version deletionOf(long keyHash) {
         History history = deletedKeys.historyOf(keyHash);
@@ -227,10 +228,7 @@ final class KeyIndex {
         return last == null || new Version(write.timestamp(), history.origin()).compareTo(last) > 0;
     }
 
-    /**
-     * A write of a history that is being merged is over, and so is what is held of its key and is older; returns what
-     * has changed.
-     */
+    /** Removes the held value of a key whose later write has been purged, and returns that update. */
     List<Update> dropOlder(DormantTombstone over, History merging) {
         Entry held = entries.find(over.keyHash());
         if (held == null || held.isTombstone()) {
@@ -243,7 +241,7 @@ final class KeyIndex {
         return List.of(Update.dropped(held));
     }
 
-    /** Whether a delete is remembered that this entry does not win against. */
+    /** Whether the key has a dormant tombstone that is at least as new as this entry. */
     boolean isDeleted(Entry entry) {
         if (dormant == 0) {
             return false;
@@ -252,14 +250,14 @@ final class KeyIndex {
         return deletion != null && entry.version().compareTo(deletion) <= 0;
     }
 
-    /** The key of a tombstone is kept no longer. */
+    /** Reduces a tombstone to the hash of its key and its timestamp. */
     void makeDormant(Entry tombstone) {
         History history = takeOut(tombstone);
         remember(tombstone.key().longHash(), tombstone.timestamp(), history);
         histories.retireIfOver(history);
     }
 
-    /** The same delete, in another history. */
+    /** Moves a dormant tombstone to another history and timestamp. */
     void redate(DormantTombstone old, long timestamp, History history) {
         History before = deletedKeys.historyOf(old.keyHash());
         if (before != null) {
@@ -315,7 +313,7 @@ final class KeyIndex {
         return Update.dropped(held);
     }
 
-    /** Deletes up to here are remembered no longer; returns how many that were. */
+    /** Purges the dormant tombstones up to a timestamp, and returns their number. */
     int forgetUpTo(long timestamp) {
         int before = dormant;
         for (History history : before == 0
@@ -334,7 +332,7 @@ final class KeyIndex {
         return before - dormant;
     }
 
-    /** A peer may have forgotten deletes up to here, so this node forgets them too. */
+    /** Purges the deletes that a peer may have purged. */
     void adoptGcWatermark(long upTo) {
         if (upTo > gc.timestamp()) {
             forgetUpTo(upTo);

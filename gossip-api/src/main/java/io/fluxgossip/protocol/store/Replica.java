@@ -136,7 +136,9 @@ public final class Replica implements Store {
         return new HeldWrites(keyIndex);
     }
 
-    /** Whether this very entry is held; the same write may have come, gone, and come again with another lease. */
+    /**
+     * Whether exactly this entry is held. The same write may have been removed and received again with another lease.
+     */
     public boolean holds(Entry entry) {
         return entry.equals(get(entry.key()));
     }
@@ -154,7 +156,7 @@ public final class Replica implements Store {
         return history != null && history.tells(version.timestamp());
     }
 
-    /** The history of an origin, to be sent to others, also without entries; null if nothing is known. */
+    /** Returns the history of an origin for sending, even if it has no entries; null if the origin is unknown. */
     public @Nullable History historyToTell(NodeId origin) {
         return keyIndex.histories().toTell(origin);
     }
@@ -165,9 +167,7 @@ public final class Replica implements Store {
 
     // Origins
 
-    /**
-     * Origins that are not in the digest any more: those that were retired lately, or that a peer has mentioned since.
-     */
+    /** Returns origins that have left the digest recently, or that a peer has mentioned again since. */
     public List<NodeId> latelyRetired() {
         return keyIndex.histories().latelyRetired();
     }
@@ -188,7 +188,7 @@ public final class Replica implements Store {
 
     // Deletes
 
-    /** Deletes up to this timestamp may have been forgotten; 0 if none was. */
+    /** Returns the timestamp up to which deletes may have been purged; 0 if none was. */
     public long gcWatermark() {
         return keyIndex.gc().timestamp();
     }
@@ -202,7 +202,7 @@ public final class Replica implements Store {
         keyIndex.makeDormant(tombstone);
     }
 
-    /** Dormant tombstones up to this timestamp are forgotten; returns how many. */
+    /** Purges dormant tombstones up to this timestamp, and returns their number. */
     public int forgetUpTo(long timestamp) {
         return keyIndex.forgetUpTo(timestamp);
     }
@@ -228,7 +228,7 @@ public final class Replica implements Store {
         return Update.deleted(held);
     }
 
-    /** What is missing of a history before this entry is not expected any more. */
+    /** Stops waiting for the missing writes that precede this entry in its history. */
     public void closeGapBefore(Entry entry) {
         keyIndex.histories().cover(keyIndex.histories().of(entry.origin()), 0, entry.timestamp());
     }
@@ -247,7 +247,7 @@ public final class Replica implements Store {
 
     // Limits
 
-    /** Whether something was refused for want of room. */
+    /** Whether an entry was refused because the topic was full. */
     public boolean lacksRoom() {
         return merge.lacksRoom();
     }
@@ -262,18 +262,18 @@ public final class Replica implements Store {
         return merge.isHalfFull();
     }
 
-    /** Peers are to send refused entries once more. */
+    /** Forgets which entries were refused, so that peers send them again. */
     public void askForRefused() {
         merge.askForRefused();
         keyIndex.histories().askForRefused();
     }
 
-    /** Whether something was refused: then the digest does not show what this replica holds. */
+    /** Whether a refused write is missing. In that case the digest does not show all that this replica holds. */
     public boolean lacksRefused() {
         return keyIndex.histories().lacksRefused();
     }
 
-    /** Whether something was refused of which not even the versions are known. */
+    /** Whether refused writes are missing whose versions are not remembered. */
     public boolean lacksMore() {
         return keyIndex.histories().lacksMore();
     }
@@ -283,7 +283,7 @@ public final class Replica implements Store {
         keyIndex.chargeTo(budget.open(holdsEvents(), holdsCells));
     }
 
-    /** The topic is closed, so its entries count no longer. */
+    /** Returns the memory of the entries to the heap budget, when the topic is closed. */
     public void releaseBudget() {
         keyIndex.heap().close();
     }
@@ -301,18 +301,18 @@ public final class Replica implements Store {
 
     // Writes
 
-    /** The origin of what is written here: this node, in the history that it is at. */
+    /** Returns the origin of local writes: this node, in its current history. */
     public NodeId writer() {
         return writer;
     }
 
-    /** Before the first write: what is written here has this origin. */
+    /** Sets the origin of local writes. Called before the first of them. */
     public void writeAs(NodeId history) {
         writer = history;
     }
 
     /**
-     * A local write: the entry is published before the watermark covers it.
+     * Applies a local write. Readers see the entry before the watermark covers it.
      *
      * @param nowMillis by this node's time, from which a time to live is counted
      */
@@ -340,7 +340,7 @@ public final class Replica implements Store {
         return new Restamping(keyIndex, writer, latest, earlierBy).write(givesUp ? last : null);
     }
 
-    /** The highest timestamp that is known here; what is written here must have a higher one. */
+    /** Returns the highest known timestamp. A local write needs a higher one. */
     public long lastTimestamp() {
         long[] last = {0};
         for (History history : histories().values()) {
@@ -389,7 +389,7 @@ public final class Replica implements Store {
         return keyIndex.histories().watermark(origin);
     }
 
-    /** Whether something of an origin is held behind what is missing of it. */
+    /** Whether writes of an origin are held although earlier ones are missing. */
     public boolean hasGap(NodeId origin) {
         History history = histories().get(origin);
         return history != null && history.ranges().hasGap();
@@ -400,12 +400,12 @@ public final class Replica implements Store {
         return keyIndex.histories().knownUpTo(origin);
     }
 
-    /** The part of {@code theirs} that is ahead of this replica, with what this replica knows of it. */
+    /** Returns the origins of which {@code theirs} has more, each with the timestamp that is known here. */
     public Digest behind(Digest theirs) {
         return keyIndex.histories().behind(theirs);
     }
 
-    /** Origins of which this replica holds more than {@code theirs} says, with the other's watermark. */
+    /** Returns the origins of which this replica holds more, each with its watermark in {@code theirs}. */
     public Digest ahead(Digest theirs) {
         return keyIndex.histories().ahead(theirs);
     }

@@ -49,7 +49,7 @@ public final class AgreementState {
 
     private long interestUntilMillis;
 
-    /** The place behind the one that was asked last. */
+    /** The place after that of the member that was asked last. */
     private int next;
 
     /** Peers that were asked since the state changed. */
@@ -75,14 +75,16 @@ public final class AgreementState {
         interestListener = listener;
     }
 
-    /** Everything known counts as news again. */
+    /**
+     * Sets whether this node has a subscriber of the agreement. The next result is reported even if it is unchanged.
+     */
     public void watch(boolean wanted) {
         watched = wanted;
         told = null;
         interestListener.run();
     }
 
-    /** Whether somebody here wants to know. */
+    /** Whether this node has a subscriber of the agreement. */
     public boolean isWatched() {
         return watched;
     }
@@ -143,14 +145,12 @@ public final class AgreementState {
         return places.cardinality() == members();
     }
 
-    /** Whether somebody wants to know, here or elsewhere. */
+    /** Whether this node or another member has a subscriber of the agreement. */
     public boolean isAskedFor() {
         return watched || (interest > 0 && context.nowMillis() <= interestUntilMillis);
     }
 
-    /**
-     * The view for a peer that is asked whether it holds the same, or turns out to; empty if nobody wants to know.
-     */
+    /** Returns the members that hold this state, for a message to a peer; empty if no member has a subscriber. */
     public AgreementView toSend() {
         if (!isAskedFor()) {
             return AgreementView.NONE;
@@ -160,9 +160,9 @@ public final class AgreementState {
     }
 
     /**
-     * A peer holds the same, or did when it answered. Nothing is kept of that while nobody wants to know.
+     * Notes the state that a peer has reported. It is ignored while no member has a subscriber.
      *
-     * @param theirs who does as well, as it says
+     * @param theirs the members that hold that state, as far as the peer knows
      */
     public void noteHolders(NodeId peer, long theirState, AgreementView theirs) {
         passOn(theirs.interest() - 1);
@@ -200,7 +200,7 @@ public final class AgreementState {
         }
     }
 
-    /** The news since the last call, if there is any. */
+    /** Returns the agreement if it has changed since the last call; null otherwise. */
     public Effect.@Nullable Agreed news(String topic) {
         refresh();
         Effect.Agreed now = new Effect.Agreed(topic, members(), places.cardinality(), sinceMillis);
@@ -211,18 +211,18 @@ public final class AgreementState {
         return now;
     }
 
-    /** How long nothing has changed. */
+    /** Returns the time since the state last changed. */
     public long quietMillis() {
         refresh();
         return context.nowMillis() - sinceMillis;
     }
 
-    /** Whether all who may not hold it were asked since the last change. */
+    /** Whether there have been as many requests since the last change as there are peers. */
     public boolean isAllAsked() {
         return asked >= peers.size();
     }
 
-    /** Those who are not known to hold it; first who was not asked for the longest time. */
+    /** Returns the members that are not known to hold the state, beginning after the one that was asked last. */
     public List<NodeId> missing() {
         refresh();
         List<NodeId> missing = new ArrayList<>();
@@ -235,7 +235,7 @@ public final class AgreementState {
         return missing;
     }
 
-    /** This one is asked now. */
+    /** Notes that this peer is asked for its state. */
     public void asks(NodeId peer) {
         next = placeOf(peer) + 1;
         asked++;

@@ -21,10 +21,10 @@ import java.util.function.Predicate;
  */
 public final class MissingUpdates {
 
-    /** Others are found by a later round. */
+    /** Largest number of histories that are awaited. A later exchange repairs the others. */
     private static final int MAX_HISTORIES = 10_000;
 
-    /** Between two looks, at least. */
+    /** Shortest time between two checks for overdue updates. */
     private static final long LOOK_MILLIS = 100;
 
     private final CoreContext context;
@@ -38,7 +38,7 @@ public final class MissingUpdates {
     /** Since when origins that are unknown here have been left to their pushes. */
     private long unknownSinceMillis;
 
-    /** For one history. */
+    /** The awaited writes of one history. */
     public static final class Wait {
 
         /**
@@ -60,7 +60,7 @@ public final class MissingUpdates {
             return upTo;
         }
 
-        /** Those who announced it and were not asked, the first one first. */
+        /** Returns the peers that have announced the writes and were not asked, in the order of their announcements. */
         public Set<NodeId> announcers() {
             return announcers.keySet();
         }
@@ -77,7 +77,7 @@ public final class MissingUpdates {
             return askedMillis > 0;
         }
 
-        /** This announcer is asked now. */
+        /** Notes that the writes are requested from this peer. */
         public void ask(NodeId announcer, long nowMillis) {
             announcers.remove(announcer);
             askedMillis = nowMillis;
@@ -96,12 +96,12 @@ public final class MissingUpdates {
         delays.waitAtLeast(millis);
     }
 
-    /** As long as when nothing is said. */
+    /** Sets the shortest time to wait for a push back to its default. */
     public void waitAsUsual() {
         delays.waitAtLeast(context.config().announceAfter().toMillis());
     }
 
-    /** A peer holds a history up to here; returns whether this is kept in mind. */
+    /** Notes that a peer holds a history up to a timestamp. Returns false if too many histories are awaited. */
     public boolean await(NodeId origin, long upTo, NodeId announcer, int hops) {
         arm(delays.timeoutMillis());
         if (waits.size() >= MAX_HISTORIES && !waits.containsKey(origin)) {
@@ -117,14 +117,14 @@ public final class MissingUpdates {
         return true;
     }
 
-    /** The part of a peer's lack that is older than a push takes: the rest is probably on its way there. */
+    /** Returns the origins that a peer lacks, except those with writes so recent that their push may be on its way. */
     public Digest leaveFresh(Digest lacking) {
         return lacking.where((origin, theirs) -> !isFresh(replica.watermark(origin)));
     }
 
     /**
-     * The part of this node's lack that is older than a push takes: the rest is probably on its way here, and is
-     * awaited.
+     * Returns the origins that this node lacks, except those with writes so recent that their push may be on its way.
+     * Those are awaited.
      *
      * @param theirs what the peer holds
      */
@@ -136,8 +136,8 @@ public final class MissingUpdates {
     }
 
     /**
-     * Whether this was written so shortly ago, by the clocks of this node and of the one that wrote: where they differ,
-     * some is repaired too early or too late.
+     * Whether a write is younger than {@link #travelMillis}. If the clocks of writer and reader differ, the write is
+     * requested earlier or later than necessary.
      */
     private boolean isFresh(long watermark) {
         return context.wallMillis() - (watermark >> Version.COUNTER_BITS) < travelMillis();
@@ -166,7 +166,7 @@ public final class MissingUpdates {
     }
 
     /**
-     * A push brought news of this origin; returns who had announced it, if anybody had.
+     * Notes a push of an origin. Returns the peers that had announced its writes, if they have all arrived now.
      *
      * @param allTheWay whether it was pushed all the way from its origin, and did not have to be fetched somewhere
      */
@@ -186,7 +186,7 @@ public final class MissingUpdates {
         return replica.knownUpTo(origin) >= wait.upTo;
     }
 
-    /** A push brought nothing new: if that is because it was fetched, it was not lost but late. */
+    /** Notes a push without a new entry. If its writes were requested meanwhile, it was late and not lost. */
     public void cameAgain(Run run, boolean allTheWay) {
         Wait wait = waits.get(run.origin());
         if (allTheWay && wait != null && wait.isAsked() && run.upTo() >= wait.upTo) {
@@ -203,7 +203,7 @@ public final class MissingUpdates {
     }
 
     /**
-     * Looks what is overdue, to be asked for; what nobody is left to be asked for is left to the next round.
+     * Requests the overdue writes. Those that no announcer is left for are repaired by a later exchange.
      *
      * @param ask takes the histories that are overdue
      */

@@ -45,13 +45,13 @@ public final class OpenTopic {
     /** The built-in topic that carries the modes of all topics; never reported as changed. */
     public static final String MODES = Rights.MODES;
 
-    /** Between two looks whether there is room for what was refused. */
+    /** Time between two checks whether refused entries fit now. */
     private static final long ROOM_REVIEW_MILLIS = 30_000;
 
     private final CoreContext context;
     private final Peers peers;
 
-    /** Those who have the topic open, as far as is known. */
+    /** The members that may read the topic and are not known to have closed it. */
     private final Peers holders;
 
     private final Set<NodeId> closedAt = new HashSet<>();
@@ -71,7 +71,7 @@ public final class OpenTopic {
     private final Expiries expiries;
     private final OwnedEntries owned;
 
-    /** Where the journal of a durable topic is; null if it has none. */
+    /** The position of the journal; null if the topic is not durable. */
     private @Nullable JournalCursor journal;
 
     /** The ends of the lifetimes that this node has begun to count after an undecided step of its clock, by key. */
@@ -111,7 +111,7 @@ public final class OpenTopic {
         }
     }
 
-    /** The members, as the replica needs to know them. */
+    /** Answers the replica's questions about members. */
     private final class Members implements MemberKnowledge {
         @Override
         public boolean isPresent(NodeId origin) {
@@ -124,7 +124,7 @@ public final class OpenTopic {
         }
     }
 
-    /** What was read from a journal is looked after from here on, as what comes from others is. */
+    /** Schedules the expiry and purging of entries that were read from a journal, as for received ones. */
     private void takeUpRestored() {
         replica.membersChanged(peers.all(), List.of());
         changed(replica.ending().stream().map(entry -> Update.of(entry, null)).toList());
@@ -177,7 +177,7 @@ public final class OpenTopic {
         return replica.hasGap(version.origin()) ? Receipt.GAP : Receipt.BEHIND;
     }
 
-    /** Others than before are there. */
+    /** Updates holders, owners and tombstones after members have joined or departed. */
     public void membersChanged() {
         if (config.isDurable() && !peers.arrived().isEmpty()) {
             tombstones.expectMissed();
@@ -190,7 +190,7 @@ public final class OpenTopic {
         owned.membersChanged();
     }
 
-    /** Whether the node behind an origin is taken to be gone: what it owned counts no more. */
+    /** Whether the node of an origin has left or failed, which hides the values that it owns. */
     public boolean isGone(NodeId origin) {
         return !peers.isPresent(origin);
     }
@@ -218,17 +218,19 @@ public final class OpenTopic {
         return context.config().access(peer, name()) != Access.NONE;
     }
 
-    /** Whether entries are taken from a peer. */
+    /** Whether a peer has the right to send entries of this topic. */
     public boolean mayWrite(NodeId peer) {
         return context.config().access(peer, name()) == Access.WRITE;
     }
 
-    /** The members that updates are for: all but those that may not read them, or have not opened the topic. */
+    /**
+     * Returns the members that receive updates: all except those that may not read the topic, or have not opened it.
+     */
     public Peers holders() {
         return holders;
     }
 
-    /** Returns whether it is news that a peer has opened this topic, or has not. */
+    /** Notes whether a peer has this topic open, and returns whether that has changed. */
     public boolean noteOpen(NodeId peer, boolean isOpen) {
         boolean news = isOpen ? closedAt.remove(peer) : peers.contains(peer) && closedAt.add(peer);
         if (news) {
@@ -254,7 +256,7 @@ public final class OpenTopic {
         return replica;
     }
 
-    /** The origin of what this node writes here. */
+    /** Returns the origin of local writes. */
     public NodeId writer() {
         return replica.writer();
     }
@@ -265,17 +267,17 @@ public final class OpenTopic {
 
     // Parts
 
-    /** How long an adaptive topic gathers. */
+    /** Returns the time for which the adaptive mode collects local writes before it pushes them. */
     public AdaptiveWindow adaptiveWindow() {
         return adaptiveWindow;
     }
 
-    /** Pushes of peers, and how many of them bring nothing new. */
+    /** Returns the counts of received pushes, and of those without a new entry. */
     public PushCounts pushes() {
         return pushes;
     }
 
-    /** Updates that others hold and that have not come yet. */
+    /** Returns the updates that peers hold and that have not arrived yet. */
     public MissingUpdates missingUpdates() {
         return missingUpdates;
     }
@@ -290,7 +292,7 @@ public final class OpenTopic {
         return Objects.requireNonNull(events, "only an event topic has senders").senders();
     }
 
-    /** The time has come to forget what is remembered of deleted keys. */
+    /** Purges old tombstones, or the senders of events that have been gone for a day. */
     public void collectGarbage() {
         if (events == null) {
             tombstones.fired();
@@ -318,7 +320,7 @@ public final class OpenTopic {
         adaptiveWindow.reset();
     }
 
-    /** To whom updates are pushed in the present mode. */
+    /** Returns the strategy that selects the receivers of pushes in the current mode. */
     public Dissemination dissemination() {
         return disseminationIn(mode);
     }
@@ -327,7 +329,9 @@ public final class OpenTopic {
         return some.dissemination().orElse(config.dissemination());
     }
 
-    /** How long what this node writes, or passes on, is gathered before it is pushed. */
+    /**
+     * Returns the time for which updates are collected before a push: local writes if {@code own}, else forwarded ones.
+     */
     public long windowMillis(boolean own) {
         return mode instanceof Mode.Adaptive
                 ? (own ? adaptiveWindow.windowMillis() : 0)
@@ -346,7 +350,7 @@ public final class OpenTopic {
         return config.exchanges() != Exchanges.PULL;
     }
 
-    /** So many members are not reached by pushes; returns whether that is news. */
+    /** Sets the number of members that pushes do not reach, and returns whether it has changed. */
     public boolean noteUnreached(int members) {
         boolean news = members != unreached;
         unreached = members;
@@ -355,7 +359,7 @@ public final class OpenTopic {
 
     // Changes
 
-    /** Takes note of what has changed and will have to be looked at again. */
+    /** Passes updates to the journal, and schedules their expiry and purging. */
     public void changed(List<Update> updates) {
         if (context.physicalClock().isStepUndecided()) {
             updates.forEach(this::noteSinceStep);
@@ -397,7 +401,8 @@ public final class OpenTopic {
     }
 
     /**
-     * Peers have shown what a step of the clock was. Values that arrived after the step keep their remaining time.
+     * Called when the clocks of peers have shown whether a step of this clock was a sleep. Values that arrived after
+     * the step keep their remaining time.
      *
      * @param sleptMillis by how much the time of lifetimes has advanced; 0 if the clock was only set
      */
@@ -438,7 +443,7 @@ public final class OpenTopic {
     }
 
     /**
-     * Entries of peers have been applied: returns the further changes that this causes.
+     * Removes the oldest events if received ones exceed the limit, and returns those updates.
      *
      * @param updates caused by these entries
      */
@@ -454,7 +459,7 @@ public final class OpenTopic {
         return over;
     }
 
-    /** Ends values for which others account, as if their time was over; returns what has changed. */
+    /** Expires cells of a merging topic that other cells include, and returns the updates. */
     public List<Update> end(List<Entry> values) {
         List<Update> over =
                 values.stream().filter(replica::holds).map(replica::expire).toList();
@@ -470,25 +475,25 @@ public final class OpenTopic {
         holding.tellInterest(listener);
     }
 
-    /** The question whether a peer holds the same. */
+    /** Returns a request that asks a peer whether its fingerprint of this topic is equal. */
     public DigestRequest compare() {
         return new DigestRequest.Compare(name(), replica.fingerprint(), false, holding.toSend());
     }
 
-    /** The same, to be answered with a digest if not. */
+    /** Returns a request like {@link #compare} that the peer answers with its digest if the fingerprints differ. */
     public DigestRequest compareOutright() {
         return new DigestRequest.Compare(name(), replica.fingerprint(), true, holding.toSend());
     }
 
     /**
-     * The lower half of the sum of the state, for others to compare with what the digest says; 0 if it cannot be
-     * compared, since something was refused here.
+     * Returns the lower 32 bits of the hash of the state, which peers compare when digests are equal; 0 if a refused
+     * write is missing here.
      */
     public int comparableState() {
         return replica.lacksRefused() ? 0 : comparable(replica.fingerprint().state());
     }
 
-    /** The lower half of a sum, and never 0. */
+    /** Returns the lower 32 bits of a hash, or 1 if those are 0. */
     public static int comparable(long state) {
         int half = (int) state;
         return half == 0 ? 1 : half;
@@ -500,7 +505,7 @@ public final class OpenTopic {
         return replica.lacksRefused() ? new Fingerprint(held.digest(), 0) : held;
     }
 
-    /** The share of this topic in a summary; nothing of one to which nobody has written. */
+    /** Returns the part of this topic in the hash of all topics; 0 if it has never been written to. */
     public long summarized() {
         Fingerprint held = replica.fingerprint();
         return held.equals(Fingerprint.EMPTY) ? 0 : Hashing.mix(nameHash ^ Hashing.hash(held.digest(), held.state()));
