@@ -123,6 +123,7 @@ class ShutdownTest {
                     .startNow(Applications.LIMIT);
             Topic<String, String> there = peer.topic(Applications.Flags.FLAGS);
             Applications.awaitMet(peer, node);
+            Applications.awaitMet(node, peer);
             context.close();
             assertThat(there.get("last")).isEqualTo("written");
             peer.dispose();
