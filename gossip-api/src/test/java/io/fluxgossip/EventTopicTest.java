@@ -88,6 +88,26 @@ class EventTopicTest {
     /**
      * The first event was lost with its sender. Only n2 has the second one, and n3 cannot request what follows a gap.
      */
+    /** Timestamps never go back, so they stay in the future when the clock is corrected. */
+    @Test
+    void aNewSubscriberDoesNotMissOldEventsOfASenderWhoseClockWasAhead() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            EventSpec<String> spec = ORDERS.keep(Duration.ofSeconds(10));
+            EventTopic<String> sender = cluster.node("n1").topic(spec);
+            List<String> names = List.of("n1", "n2", "n3");
+            names.forEach(name -> cluster.setClock(name, Duration.ofSeconds(50)));
+            cluster.advance(Duration.ofSeconds(15));
+            sender.publish("a").block();
+            names.forEach(name -> cluster.setClock(name, Duration.ZERO));
+            cluster.advance(Duration.ofSeconds(15));
+            List<String> received = collect(cluster.node("n3").topic(spec));
+            cluster.advance(Duration.ofSeconds(2));
+            sender.publish("b").block();
+            cluster.advance(Duration.ofSeconds(2));
+            assertThat(received).containsExactly("n1 2 b");
+        }
+    }
+
     @Test
     void anEventBehindALostOneIsKeptForOthers() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(Duration.ofMillis(50))) {

@@ -185,12 +185,14 @@ public final class Senders {
     /**
      * A topic that is not ready receives old and new events alike, and their age decides who receives them. The
      * remaining lifetime shows the age without comparing clocks. The time on the network is missing from it, so an
-     * event never seems older than it is. Of an event that has ended, only the timestamp is left.
+     * event never seems older than it is. An event that has ended has reached its lifetime, unless a full topic has
+     * dropped it. Its timestamp dates it too, but is too late for a while after any member's clock has been ahead.
      */
     private void noteAge(Sender sender, long number, Entry event) {
         Lease lease = Objects.requireNonNull(event.lease(), "events expire");
         if (event.isTombstone()) {
-            noteAge(sender, number, context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS);
+            long byTimestamp = context.wallMillis() - event.writtenMillis() - CLOCKS_APART_MILLIS;
+            noteAge(sender, number, replica.isHalfFull() ? byTimestamp : Math.max(byTimestamp, lease.ttlMillis()));
         } else {
             if (number > sender.settled() + 1) {
                 noteAgeOfGap(sender, number - 1, lease);
