@@ -85,9 +85,6 @@ class EventTopicTest {
         }
     }
 
-    /**
-     * The first event was lost with its sender. Only n2 has the second one, and n3 cannot request what follows a gap.
-     */
     /** Timestamps never go back, so they stay in the future when the clock is corrected. */
     @Test
     void aNewSubscriberDoesNotMissOldEventsOfASenderWhoseClockWasAhead() {
@@ -108,6 +105,9 @@ class EventTopicTest {
         }
     }
 
+    /**
+     * The first event was lost with its sender. Only n2 has the second one, and n3 cannot request what follows a gap.
+     */
     @Test
     void anEventBehindALostOneIsKeptForOthers() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(Duration.ofMillis(50))) {

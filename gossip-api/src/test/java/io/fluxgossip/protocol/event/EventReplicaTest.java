@@ -20,21 +20,20 @@ import org.junit.jupiter.api.Test;
 class EventReplicaTest {
 
     private static final NodeId SENDER = new NodeId("sender", 1);
+    private static final NodeId COPIER = new NodeId("copier", 1);
     private static final long LATEST = 1_000_000;
 
     private final Replica replica = Replica.ofEvents(TopicConfig.of("events"), new NodeId("self", 1));
 
     private static Run event(long number) {
-        Bytes key = EventKey.of(EventKey.prefixOf(SENDER), number);
-        Entry event = new Entry(key, Bytes.utf8("event"), new Version(number, SENDER), 1_000);
-        return new Run(SENDER, number - 1, number, List.of(event));
+        return event(number, SENDER, number - 1);
     }
 
-    private static Run copyOf(long number) {
-        NodeId copier = new NodeId("copier", 1);
+    /** Returns a segment of a history that begins after a timestamp, and has one event of the sender. */
+    private static Run event(long number, NodeId history, long after) {
         Bytes key = EventKey.of(EventKey.prefixOf(SENDER), number);
-        Entry copy = new Entry(key, Bytes.utf8("event"), new Version(number, copier), 1_000);
-        return new Run(copier, 0, number, List.of(copy));
+        Entry event = new Entry(key, Bytes.utf8("event"), new Version(number, history), 1_000);
+        return new Run(history, after, number, List.of(event));
     }
 
     private Senders senders() {
@@ -59,10 +58,7 @@ class EventReplicaTest {
         Senders senders = senders();
         senders.ready();
         senders.add(applied(event(1)));
-        NodeId next = SENDER.nextHistory();
-        Bytes key = EventKey.of(EventKey.prefixOf(SENDER), 3);
-        Entry third = new Entry(key, Bytes.utf8("event"), new Version(3, next), 1_000);
-        senders.add(applied(new Run(next, 0, 3, List.of(third))));
+        senders.add(applied(event(3, SENDER.nextHistory(), 0)));
         assertThat(senders.arrivals().count()).isEqualTo(1);
         senders.add(applied(event(2)));
         senders.review();
@@ -73,7 +69,7 @@ class EventReplicaTest {
     @Test
     void aTopicThatIsNotReadyWaitsForTheEventsBeforeACopy() {
         Senders senders = senders();
-        senders.add(applied(copyOf(2)));
+        senders.add(applied(event(2, COPIER, 0)));
         assertThat(senders.arrivals().count()).isZero();
         senders.add(applied(event(1)));
         senders.review();
@@ -83,7 +79,7 @@ class EventReplicaTest {
     @Test
     void aTopicThatBecomesReadyStopsWaitingForHistoriesThatNoMemberHas() {
         Senders senders = senders();
-        senders.add(applied(copyOf(2)));
+        senders.add(applied(event(2, COPIER, 0)));
         senders.ready();
         assertThat(senders.arrivals().count()).isEqualTo(1);
     }
