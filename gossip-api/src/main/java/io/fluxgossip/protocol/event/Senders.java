@@ -81,8 +81,8 @@ public final class Senders {
     }
 
     /**
-     * Within the core: the topic is ready, so all events that arrive from here on count as new. It holds what the
-     * members have kept, so the first event of a sender stops waiting for earlier histories, which it has never seen.
+     * Within the core: the topic is ready, so all events that arrive from here on count as new. All events that members
+     * keep have arrived, so the first event of a sender stops waiting for earlier histories.
      */
     public void ready() {
         for (Sender sender : incomplete) {

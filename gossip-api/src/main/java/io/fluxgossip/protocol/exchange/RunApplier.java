@@ -95,7 +95,7 @@ public final class RunApplier {
         return known;
     }
 
-    /** Informs a peer that writes which it has sent are purged here, so that it removes them too. */
+    /** Informs a peer that it has sent purged writes, so that it removes them too. */
     private void tellOver(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> over) {
         long gcWatermark = topic.replica().gcWatermark();
         List<Run> ends = over.stream()

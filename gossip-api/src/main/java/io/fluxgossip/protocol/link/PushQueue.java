@@ -33,7 +33,7 @@ public final class PushQueue {
     /** Origins to announce, by topic. */
     private final Map<String, Set<NodeId>> announcements = new SparseMap<>();
 
-    /** Topics for which the peer is to be asked to stop pushing. */
+    /** Topics that need a message which asks the peer to stop pushing them. */
     private final Set<String> prunes = new SparseSet<>();
 
     /** Probes and acknowledgements. */

@@ -296,7 +296,7 @@ final class Histories {
         return new Digest(known);
     }
 
-    /** Returns the origins of which {@code theirs} has more, each with the timestamp that is known here. */
+    /** Returns the origins where this replica is behind {@code theirs}, each with its {@link #knownUpTo}. */
     Digest behind(Digest theirs) {
         NavigableMap<NodeId, Long> lacking = new TreeMap<>();
         theirs.watermarks().forEach((origin, watermark) -> {
@@ -327,13 +327,13 @@ final class Histories {
         return lacking > 0;
     }
 
-    /** Whether refused writes are missing whose versions are not remembered. */
+    /** Whether some refused writes are missing, and their versions are forgotten. */
     boolean lacksMore() {
         return lacksRefused()
                 && listed.values().stream().anyMatch(history -> history.ranges().lacksMore());
     }
 
-    /** Returns the part of the hash of the state that the refused writes would add. */
+    /** Returns the sum of the hashes of all refused writes. */
     long refusedSum() {
         long sum = 0;
         for (History history : lacksRefused() ? listed.values() : List.<History>of()) {

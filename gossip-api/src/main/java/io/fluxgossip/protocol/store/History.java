@@ -101,7 +101,7 @@ public final class History {
         entries.replace(entry);
     }
 
-    /** Adds a delete of which only the hash of the key is stored. */
+    /** Adds a dormant tombstone: the hash of a deleted key, with the timestamp of the delete. */
     void addDormant(long keyHash, long timestamp) {
         deleted.add(keyHash, timestamp);
     }
@@ -148,7 +148,7 @@ public final class History {
         ranges.refusedBeyond(after).forEach(reader::accept);
     }
 
-    /** Returns the part of the hash of the state that comes from the writes after a timestamp. */
+    /** Returns the sum of the hashes of all writes after a timestamp. */
     long sumBeyond(long after) {
         long[] sum = {0};
         timestampsBeyond(after, timestamp -> sum[0] += Hashing.hash(hash, timestamp));

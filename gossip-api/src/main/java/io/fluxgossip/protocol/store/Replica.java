@@ -273,7 +273,7 @@ public final class Replica implements Store {
         return keyIndex.histories().lacksRefused();
     }
 
-    /** Whether refused writes are missing whose versions are not remembered. */
+    /** Whether some refused writes are missing, and their versions are forgotten. */
     public boolean lacksMore() {
         return keyIndex.histories().lacksMore();
     }
@@ -400,12 +400,12 @@ public final class Replica implements Store {
         return keyIndex.histories().knownUpTo(origin);
     }
 
-    /** Returns the origins of which {@code theirs} has more, each with the timestamp that is known here. */
+    /** Returns the origins where this replica is behind {@code theirs}, each with its {@link #knownUpTo}. */
     public Digest behind(Digest theirs) {
         return keyIndex.histories().behind(theirs);
     }
 
-    /** Returns the origins of which this replica holds more, each with its watermark in {@code theirs}. */
+    /** Returns the origins where this replica is ahead of {@code theirs}, with the watermarks of {@code theirs}. */
     public Digest ahead(Digest theirs) {
         return keyIndex.histories().ahead(theirs);
     }

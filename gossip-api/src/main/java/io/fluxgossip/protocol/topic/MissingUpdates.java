@@ -203,7 +203,7 @@ public final class MissingUpdates {
     }
 
     /**
-     * Requests the overdue writes. Those that no announcer is left for are repaired by a later exchange.
+     * Requests the overdue writes. If all their announcers have been asked, a later exchange repairs them.
      *
      * @param ask takes the histories that are overdue
      */

@@ -267,7 +267,7 @@ public final class OpenTopic {
 
     // Parts
 
-    /** Returns the time for which the adaptive mode collects local writes before it pushes them. */
+    /** Returns the part that adjusts the window of the adaptive mode. */
     public AdaptiveWindow adaptiveWindow() {
         return adaptiveWindow;
     }
