@@ -32,6 +32,7 @@ class ArchitectureTest {
             "jmh",
             "journal",
             "jvm",
+            "processes",
             "released",
             "scale",
             "views");
@@ -66,7 +67,10 @@ class ArchitectureTest {
     static final ArchRule thePeersKnowTheJvm = knowsOnly("clusters.peers", "jvm");
 
     @ArchTest
-    static final ArchRule eventsKnowTheJvm = knowsOnly("events", "jvm");
+    static final ArchRule eventsKnowThePeersAndTheJvm = knowsOnly("events", "clusters.peers", "jvm");
+
+    @ArchTest
+    static final ArchRule processesKnowThePeersAndTheJvm = knowsOnly("processes", "clusters.peers", "jvm");
 
     @ArchTest
     static final ArchRule theClustersKnowThePeersAndTheJvm = knowsOnly("clusters", "clusters.peers", "jvm");
@@ -112,7 +116,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyThePeersKnowTheLibrariesThatAreCompared = noClasses()
             .that()
-            .resideOutsideOfPackages(HERE + "clusters.peers", HERE + "events", HERE + "views")
+            .resideOutsideOfPackages(HERE + "clusters.peers", HERE + "events", HERE + "processes", HERE + "views")
             .should()
             .dependOnClassesThat(
                     resideInAnyPackage("io.scalecube..", "org.apache.pekko..", "com.hazelcast..", "org.jgroups.."));

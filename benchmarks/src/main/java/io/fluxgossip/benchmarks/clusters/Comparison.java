@@ -14,11 +14,11 @@ public record Comparison(int nodes, Respect respect, Peer ours, Peer theirs) {
 
     /** A figure that is compared. */
     public enum Respect {
-        FIRST("time until all nodes have one of the first 1,500 updates of a JVM", Figure.FIRST_P50),
-        SEEN("time until all nodes have an update", Figure.SEEN_P50),
+        FIRST("ms until all nodes have one of the first 1,500 updates of a JVM", Figure.FIRST_P50),
+        SEEN("ms until all nodes have an update", Figure.SEEN_P50),
         ONE_WRITER("updates/s of one writer", Figure.ONE_RATE),
         ALL_WRITE("updates/s when all write", Figure.ALL_RATE),
-        PROCESS("time from the start of a process until its node holds 100,000 keys", Figure.PROCESS);
+        PROCESS("seconds from the start of a process until its node holds 100,000 keys", Figure.PROCESS);
 
         private final String text;
         private final Figure figure;
@@ -61,6 +61,10 @@ public record Comparison(int nodes, Respect respect, Peer ours, Peer theirs) {
             }
         }
         return found;
+    }
+
+    double figureOf(Result result) {
+        return result.get(respect.figure);
     }
 
     /** How many times as good ours was: as soon, or at as high a rate. Not finite if one of both failed. */

@@ -33,9 +33,11 @@ public final class Turns {
         this.progress = progress;
     }
 
-    /** How many times as good as the best other library this project was, in each turn. */
-    public Map<Comparison, Spread> measure(List<Comparison> comparisons) throws IOException {
-        Map<Comparison, Spread> ratios = new LinkedHashMap<>();
+    /** The figures of both libraries, and how many times as good this project was, from the same turns. */
+    public record Compared(Spread ours, Spread theirs, Spread ratios) {}
+
+    public Map<Comparison, Compared> measure(List<Comparison> comparisons) throws IOException {
+        Map<Comparison, Compared> ratios = new LinkedHashMap<>();
         for (int nodes : comparisons.stream().map(Comparison::nodes).distinct().toList()) {
             List<Comparison> among = comparisons.stream()
                     .filter(comparison -> comparison.nodes() == nodes)
@@ -44,10 +46,21 @@ public final class Turns {
             for (Comparison each : among) {
                 ratios.put(
                         each,
-                        new Spread(turns.stream().map(turn -> ratio(each, turn)).toList()));
+                        new Compared(
+                                figures(each, each.ours(), turns),
+                                figures(each, each.theirs(), turns),
+                                new Spread(turns.stream()
+                                        .map(turn -> ratio(each, turn))
+                                        .toList())));
             }
         }
         return ratios;
+    }
+
+    private static Spread figures(Comparison comparison, Peer peer, List<Map<Peer, Result>> turns) {
+        return new Spread(turns.stream()
+                .map(turn -> comparison.figureOf(Objects.requireNonNull(turn.get(peer))))
+                .toList());
     }
 
     private static double ratio(Comparison comparison, Map<Peer, Result> turn) {

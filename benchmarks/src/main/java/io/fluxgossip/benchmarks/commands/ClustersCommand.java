@@ -7,7 +7,6 @@ import io.fluxgossip.benchmarks.clusters.Turns;
 import io.fluxgossip.benchmarks.clusters.peers.Peer;
 import io.fluxgossip.benchmarks.clusters.peers.Peers;
 import io.fluxgossip.benchmarks.jvm.Jvm;
-import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.tables.ClusterTables;
 import java.io.IOException;
 import java.util.List;
@@ -59,7 +58,7 @@ final class ClustersCommand extends TablesCommand<ClustersCommand.Measured> {
      *
      * @param compared the best of them in several turns; empty if nobody has asked for that
      */
-    record Measured(List<ClusterRuns.Result> results, Map<Comparison, Spread> compared) {}
+    record Measured(List<ClusterRuns.Result> results, Map<Comparison, Turns.Compared> compared) {}
 
     @Override
     void check(CommandSpec command) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Two nodes beside the floor. */
+/** Compares two nodes with plain RSocket and TCP, which send the same bytes and store nothing. */
 @Command(
         name = "edge",
         description =

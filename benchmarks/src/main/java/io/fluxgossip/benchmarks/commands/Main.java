@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             CostsCommand.class,
             MatrixCommand.class,
             GrowthCommand.class,
+            ProcessesCommand.class,
             ClustersCommand.class,
             TrialCommand.class,
             TrialCommand.OneMember.class,

@@ -1,55 +1,49 @@
 package io.fluxgossip.benchmarks.commands;
 
 import io.fluxgossip.benchmarks.clusters.ClusterRuns;
-import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Course;
-import io.fluxgossip.benchmarks.clusters.Turns;
 import io.fluxgossip.benchmarks.clusters.peers.Peers;
-import io.fluxgossip.benchmarks.edge.EdgeRuns;
-import io.fluxgossip.benchmarks.endurance.Endurance;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
 import io.fluxgossip.benchmarks.journal.JournalCosts;
-import io.fluxgossip.benchmarks.jvm.Jvm;
-import io.fluxgossip.benchmarks.jvm.Spread;
+import io.fluxgossip.benchmarks.processes.Library;
+import io.fluxgossip.benchmarks.processes.ProcessRuns;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
 import io.fluxgossip.benchmarks.tables.Page;
 import io.fluxgossip.benchmarks.tables.Report;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** All that is measured by the clock, on one page. */
+/** Writes the tables of the benchmark page. */
 @Command(
         name = "report",
         description =
-                "Runs edge, clusters, scale, jmh, endurance and journal, and compares this project with the best other"
-                        + " library in turn; writes a page with tables and pictures. Takes an hour, or 25 minutes"
-                        + " with --quick.",
+                "Run processes, edge and journal, measure traffic and memory, and write the tables of the benchmark"
+                        + " page. Takes two hours, or half an hour with --quick.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
 
-    @Option(names = "--quick", description = "Shorter, with clusters of 16 nodes and one setting of each peer.")
+    /** Nodes of the clusters whose traffic is counted. */
+    private static final int TRAFFIC_NODES = 5;
+
+    @Option(names = "--quick", description = "One turn, and smaller sizes. Ratios have no range.")
     private boolean quick;
 
-    @Option(
-            names = "--nodes",
-            split = ",",
-            paramLabel = "<n>",
-            description = "Sizes of clusters, 2 to 64; 5,16,32 if not given, 16 with --quick.")
-    private List<Integer> nodes = List.of();
+    @Option(names = "--nodes", split = ",", paramLabel = "<n>", description = "Numbers of processes (default: 3,8).")
+    private List<Integer> nodes = ProcessesCommand.SIZES;
+
+    @Option(names = "--turns", paramLabel = "<n>", description = "Trials of each library with processes (default: 5).")
+    private int turns = ProcessesCommand.TURNS;
 
     @Option(
             names = "--out",
             paramLabel = "<page>",
             defaultValue = "docs/benchmarks.md",
-            description = "The page to write to, between its markers if it is there already; pictures come beside it."
-                    + " ${DEFAULT-VALUE} if not given.")
+            description = "Page to write to, between its markers if it exists (default: ${DEFAULT-VALUE}).")
     private Path out = Path.of("docs/benchmarks.md");
 
     @Spec
@@ -58,29 +52,24 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         ClustersCommand.checkSizes(nodes, spec);
+        ProcessesCommand.checkTurns(turns, spec);
         Page page = Output.page(out, spec);
         Progress progress = Progress.of(spec);
-        ClusterRuns runs = clusters(progress);
-        EdgeRuns.Result edge = EdgeCommand.jvms(quick, spec, progress).measure();
-        JmhRuns.Results jmh =
-                new JmhRuns(quick ? JmhRuns.Size.QUICK : JmhRuns.Size.FULL, JmhRuns.ALL, progress).measure();
-        ScaleRuns.Result scale = new ScaleRuns(quick, progress).measure();
-        List<ClusterRuns.Result> clusters = runs.measure();
-        Map<Comparison, Spread> compared = new Turns(runs, progress).measure(Comparison.among(clusters));
-        Endurance.Result endurance = EnduranceCommand.run(quick, progress);
-        List<JournalCosts.Row> journal =
-                new JournalCosts(quick ? JournalCommand.FEW : JournalCommand.ENTRIES, progress).measure();
-        Report report = new Report(quick, nodes, edge, jmh, scale, endurance, journal, clusters, compared);
+        Report report = new Report(
+                String.join(" ", spec.root().commandLine().getParseResult().originalArgs()),
+                new ProcessRuns(List.of(Library.values()), quick ? 1 : turns, 1, progress).measure(nodes),
+                EdgeCommand.jvms(quick, spec, progress).measure(),
+                new ClusterRuns(
+                                Peers.few(),
+                                List.of(TRAFFIC_NODES),
+                                Course.Length.QUICK,
+                                ClustersCommand.jvm(spec),
+                                progress)
+                        .measure(),
+                new ScaleRuns(quick, progress).idleNodes(),
+                new JmhRuns(JmhRuns.Size.FULL, List.of(), progress).measure(),
+                new JournalCosts(quick ? JournalCommand.FEW : JournalCommand.ENTRIES, progress).measure());
         page.write(report.text());
-        report.drawBeside(out);
         return 0;
-    }
-
-    private ClusterRuns clusters(Progress progress) throws IOException {
-        List<Integer> sizes = !nodes.isEmpty() ? nodes : quick ? Report.QUICK : ClustersCommand.SIZES;
-        Jvm jvm = ClustersCommand.jvm(spec);
-        return quick
-                ? new ClusterRuns(Peers.few(), sizes, Course.Length.QUICK, jvm, progress)
-                : new ClusterRuns(Peers.compared(), sizes, Course.Length.FULL, jvm, progress);
     }
 }

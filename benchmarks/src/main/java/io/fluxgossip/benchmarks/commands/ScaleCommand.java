@@ -19,7 +19,7 @@ final class ScaleCommand extends TablesCommand<ScaleRuns.Result> {
     private boolean quick;
 
     @Override
-    ScaleRuns.Result measure(CommandSpec command) throws InterruptedException {
+    ScaleRuns.Result measure(CommandSpec command) {
         return new ScaleRuns(quick, Progress.of(command)).measure();
     }
 

@@ -28,11 +28,7 @@ public final class EdgeTrial implements AutoCloseable {
         TCP
     }
 
-    /**
-     * As many for each that counts, until all that one update runs through is compiled. Nodes run more code for it than
-     * the others: after 4,000 turns one update took them 1.3 to 1.8 times as long as a hop, and after 8,000 it took 1.1
-     * to 1.2 times as long in each JVM. On which event loops the connections were made no difference.
-     */
+    /** Unmeasured single updates for each measured one. Nodes need some 8,000 until their code is compiled. */
     private static final int WARM_UP_SINGLES = 30;
 
     private final Map<Contender, Way> ways = new EnumMap<>(Contender.class);

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Runs the trials of all libraries in turn, each in a JVM of its own. */
 public record EventRuns(List<EventPeer> peers, List<Integer> sizes, int runs, Jvm jvm, Consumer<String> progress) {
 
-    private static final Duration AT_MOST = Duration.ofMinutes(3);
+    private static final Duration AT_MOST = Duration.ofMinutes(10);
 
     /** The results of one library in one size. */
     public record Result(EventPeer peer, int nodes, Spread millis, Spread rate) {}

@@ -45,7 +45,8 @@ public final class EventTrial {
      * The result of a trial.
      *
      * @param millis until the last subscriber had an event, the median
-     * @param rate events per second until each subscriber had all of a burst; 0 if one of them missed an event
+     * @param rate events per second until each subscriber had all of a burst; 0 if an event was lost, which
+     *     means that it was still missing after 20 s without any arrival
      */
     public record Result(double millis, double rate) {}
 
@@ -129,12 +130,17 @@ public final class EventTrial {
             sum.set(node, 0);
         }
         long begin = System.nanoTime();
-        long deadline = begin + LONGEST.toNanos();
         cluster.sendAll(events, offset -> payload(first + offset));
+        long deadline = System.nanoTime() + LONGEST.toNanos();
+        long arrived = 0;
         long expected = (long) events * (2L * first + events - 1) / 2;
         for (int node = 0; node < nodes; ) {
             if (count.get(node) == events && sum.get(node) == expected) {
                 node++;
+            } else if (count.get(node) != arrived) {
+                arrived = count.get(node);
+                deadline = System.nanoTime() + LONGEST.toNanos();
+                LockSupport.parkNanos(100_000);
             } else if (System.nanoTime() > deadline) {
                 return 0;
             } else {

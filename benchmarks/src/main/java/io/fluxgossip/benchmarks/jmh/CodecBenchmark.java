@@ -46,10 +46,11 @@ public class CodecBenchmark {
         }
     }
 
-    /** The codec of this project. */
+    /** The codec of this project. Each call has a new message, since the writer remembers the bytes of the last one. */
     @Benchmark
     public int write() {
-        ByteBuf written = new FrameWriter(new Frame.Tell(push)).write(ALLOCATOR);
+        Message.Push next = new Message.Push(push.topic(), push.delta(), push.hops());
+        ByteBuf written = new FrameWriter(new Frame.Tell(next)).write(ALLOCATOR);
         int size = written.readableBytes();
         written.release();
         return size;

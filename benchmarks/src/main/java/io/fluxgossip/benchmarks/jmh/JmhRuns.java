@@ -63,16 +63,7 @@ public final class JmhRuns {
     public record Row(String name, double score, double error, String unit, double allocated) {}
 
     /** Rows in the order of the benchmarks, and the heap that an entry takes. */
-    public record Results(List<Row> rows, double heapWritten, double heapHeard) {
-
-        /** The row of this name. */
-        public Row row(String name) {
-            return rows.stream()
-                    .filter(row -> row.name().equals(name))
-                    .findFirst()
-                    .orElse(new Row(name, Double.NaN, Double.NaN, "", Double.NaN));
-        }
-    }
+    public record Results(List<Row> rows, double heapWritten, double heapHeard) {}
 
     public Results measure() throws RunnerException {
         progress.accept("jmh: heap per entry");

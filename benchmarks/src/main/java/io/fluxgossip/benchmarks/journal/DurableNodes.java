@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -35,8 +37,8 @@ final class DurableNodes implements AutoCloseable {
             .maxBytes(Long.MAX_VALUE)
             .durable();
 
-    /** 64 characters beside a key of 16: entries of 80 bytes. */
-    private static final String VALUE = "v".repeat(58);
+    /** Random bytes that make a value of 64 characters in Base64, so that the file cannot compress it much. */
+    private static final int VALUE_BYTES = 48;
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -77,10 +79,16 @@ final class DurableNodes implements AutoCloseable {
 
     /** Writes so many entries of 80 bytes; of another round they have another value. */
     static void write(Topic<String, String> topic, int entries, int round) {
+        SplittableRandom random = new SplittableRandom(round);
         topic.putAll(Flux.range(0, entries)
-                        .map(number -> Map.entry(
-                                String.format("key %012d", number), String.format("%06d", round % 1_000_000) + VALUE)))
+                        .map(number -> Map.entry("key " + (100_000_000_000L + number), value(random))))
                 .block(LIMIT);
+    }
+
+    private static String value(SplittableRandom random) {
+        byte[] bytes = new byte[VALUE_BYTES];
+        random.nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     /** Until all hold the same of the durable topic, and as many keys. */

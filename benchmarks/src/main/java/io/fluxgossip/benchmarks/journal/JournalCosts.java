@@ -32,12 +32,8 @@ public final class JournalCosts {
     private int rounds;
     private final List<Row> rows = new ArrayList<>();
 
-    /**
-     * One figure.
-     *
-     * @param wanted what it is to be
-     */
-    public record Row(String what, String figure, String wanted) {}
+    /** One figure. */
+    public record Row(String what, String figure) {}
 
     /** @param entries that a node holds */
     public JournalCosts(int entries, Consumer<String> progress) {
@@ -53,8 +49,8 @@ public final class JournalCosts {
         return rows;
     }
 
-    private void say(String what, String wanted, String format, Object... figures) {
-        rows.add(new Row(what, String.format(Locale.ROOT, format, figures), wanted));
+    private void say(String what, String format, Object... figures) {
+        rows.add(new Row(what, String.format(Locale.ROOT, format, figures)));
         progress.accept("journal: " + what + ": " + rows.get(rows.size() - 1).figure());
     }
 
@@ -78,15 +74,17 @@ public final class JournalCosts {
                                 Locale.ROOT,
                                 "writes per second to %,d keys, relative to a topic without a journal",
                                 keys),
-                        ">= 0.9",
-                        "%.2f",
-                        ratios[TURNS / 2]);
+                        "%.2f (%.2f to %.2f)",
+                        ratios[TURNS / 2],
+                        ratios[0],
+                        ratios[TURNS - 1]);
             }
+            double running = (double) nodes.fileBytes("a") / many / ENTRY_BYTES;
             nodes.stopAll();
             say(
                     "size of the file relative to the data, after many writes of each key",
-                    "<= 3",
-                    "%.2f",
+                    "%.1f while the node runs, %.1f after closing",
+                    running,
                     (double) nodes.fileBytes("a") / many / ENTRY_BYTES);
         }
     }
@@ -113,7 +111,7 @@ public final class JournalCosts {
             DurableNodes.write(first.topic(DurableNodes.DURABLE), entries, 0);
             rest();
             long durable = Heap.reachableBytes() - empty - plain;
-            say("additional heap per entry", "<= 16 B", "%.1f B", (double) (durable - plain) / entries);
+            say("additional heap per entry", "%.1f B", (double) (durable - plain) / entries);
             first.topic(DurableNodes.PLAIN).leave().block(REST.multipliedBy(10));
             GossipNode second = nodes.start("b");
             nodes.awaitEqual(entries);
@@ -122,11 +120,13 @@ public final class JournalCosts {
             long sent = nodes.sentBytes();
             double before = processSeconds();
             nodes.start("b");
-            say("CPU time until " + entries + " entries are read", "< 10 s", "%.1f s", processSeconds() - before);
+            say(
+                    String.format(Locale.ROOT, "CPU time until %,d entries are read", entries),
+                    "%.1f s",
+                    processSeconds() - before);
             nodes.awaitEqual(entries);
             say(
                     "sent to catch up after " + MISSED + " missed entries, without the entries",
-                    "<= 64 KiB",
                     "%.1f KiB",
                     (nodes.sentBytes() - sent - (double) MISSED * ENTRY_BYTES) / 1_024);
         }
@@ -146,7 +146,6 @@ public final class JournalCosts {
             int pairs = NODES * (NODES - 1) / 2;
             say(
                     "sent per pair of nodes when all " + NODES + " restart",
-                    "< 4 KiB",
                     "%.2f KiB",
                     (nodes.sentBytes() - sent) / 1_024.0 / pairs);
         }

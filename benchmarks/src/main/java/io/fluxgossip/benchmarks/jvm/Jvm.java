@@ -23,9 +23,8 @@ public final class Jvm {
 
     private static final boolean CAN_BE_ALONE = canBeAlone();
 
-    /** What Hazelcast asks for, and room for all. */
+    /** The access to the JDK that Hazelcast asks for. */
     private static final List<String> OPTIONS = List.of(
-            "-Xmx3g",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-opens=java.base/java.lang=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -49,6 +48,32 @@ public final class Jvm {
     public Jvm(Class<?> program, Path first) {
         this.program = program;
         this.classPath = first + File.pathSeparator + System.getProperty("java.class.path");
+    }
+
+    /** Returns the command, without arguments, that runs a class of this program with this option for its heap. */
+    public static List<String> command(Class<?> main, String heap) {
+        return command(main, System.getProperty("java.class.path"), heap);
+    }
+
+    private static List<String> command(Class<?> main, String classPath, String heap) {
+        List<String> command = new ArrayList<>();
+        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.add(heap);
+        command.addAll(OPTIONS);
+        command.addAll(List.of("-cp", classPath, main.getName()));
+        return command;
+    }
+
+    /** Starts a process without its stderr, and ends it if it runs for longer than that. */
+    public static Process start(List<String> command, Duration atMost) throws IOException {
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        process.onExit().orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            process.destroyForcibly();
+            return process;
+        });
+        return process;
     }
 
     /** Whether a process has its loopback interface for itself. */
@@ -92,17 +117,9 @@ public final class Jvm {
     private @Nullable String run(List<String> prefix, List<String> arguments, Duration atMost, Consumer<String> lines)
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
-        command.add(ProcessHandle.current().info().command().orElse("java"));
-        command.addAll(OPTIONS);
-        command.addAll(List.of("-cp", classPath, program.getName()));
+        command.addAll(command(program, classPath, "-Xmx3g"));
         command.addAll(arguments);
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        process.onExit().orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
-            process.destroyForcibly();
-            return process;
-        });
+        Process process = start(command, atMost);
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             out.lines().forEach(lines);
             int status = process.waitFor();

@@ -30,6 +30,11 @@ public record Spread(List<Double> values) {
         return at(values.size() - 1);
     }
 
+    /** Returns whether there is a median, and its error, taken as half of the range, does not exceed it. */
+    public boolean isReliable() {
+        return (most() - least()) / 2 <= median();
+    }
+
     private double at(int place) {
         return values.isEmpty() ? Double.NaN : values.get(place);
     }

@@ -21,9 +21,6 @@ import java.util.TreeMap;
 /** A core with one large topic. Its longest input is measured, since all other inputs wait meanwhile. */
 public final class ManyKeys {
 
-    /** The row of writes to keys that are there. */
-    public static final String NEW_VALUES = "new values";
-
     private static final String TOPIC = "topic";
     private static final NodeId SELF = new NodeId("node", 1);
     private static final Bytes VALUE = Bytes.wrap(new byte[64]);
@@ -32,7 +29,6 @@ public final class ManyKeys {
     private final int keys;
     private final Work work = new Work();
     private final List<Row> rows = new ArrayList<>();
-    private final Replica replica;
     private final GossipCore core = new GossipCore(NodeConfig.of(SELF), new SplittableRandom(1));
     private final NavigableMap<Long, List<Timer>> timers = new TreeMap<>();
     private long now = 1_767_225_600_000L;
@@ -49,8 +45,7 @@ public final class ManyKeys {
         TopicConfig topic = TopicConfig.of(TOPIC)
                 .withLimits(Limits.DEFAULT.withMaxKeys(keys).withMaxBytes(Long.MAX_VALUE));
         this.keys = keys;
-        this.replica = Replica.empty(topic, SELF);
-        arm(core.open(now, topic, replica));
+        arm(core.open(now, topic, Replica.empty(topic, SELF)));
     }
 
     /** From the first write until the last delete is forgotten; twice, since at first the JVM compiles. */
@@ -68,9 +63,7 @@ public final class ManyKeys {
         for (int i = 0; i < keys; i++) {
             write(random.nextInt(keys), 0);
         }
-        say(NEW_VALUES);
-        work.measure(replica::liveEntries);
-        say("one snapshot for `states()`");
+        say("new values");
         for (int i = 0; i < keys; i++) {
             write(i, TTL.toMillis());
         }

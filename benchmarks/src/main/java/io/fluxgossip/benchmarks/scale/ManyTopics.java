@@ -1,7 +1,6 @@
 package io.fluxgossip.benchmarks.scale;
 
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.simulation.SimulatedNode;
 import io.fluxgossip.simulation.Simulation;
@@ -26,17 +25,8 @@ public final class ManyTopics {
      * @param openBytes allocated to open one topic
      * @param openMicros to open one topic
      * @param idleMicros in a second in which nothing happens
-     * @param writeMicros for a write to one topic, until all have it
-     * @param switchMicros to switch the mode of one topic everywhere
      */
-    public record Row(
-            Mode mode,
-            int topics,
-            double openBytes,
-            double openMicros,
-            double idleMicros,
-            double writeMicros,
-            double switchMicros) {}
+    public record Row(Mode mode, int topics, double openBytes, double openMicros, double idleMicros) {}
 
     private ManyTopics(int topics) {
         this.topics = topics;
@@ -63,31 +53,9 @@ public final class ManyTopics {
         }
         Work.Total open = work.take();
         simulation.advance(INTERVAL.multipliedBy(TIMES));
-        double idle = secondsOf(() -> {});
-        double write = secondsOf(() -> nodes.get(0).put(name(topics / 2), "key", "value"));
-        double switched = secondsOf(() -> {
-            boolean isSync = nodes.get(0).core().mode(name(0)).pushes();
-            nodes.get(0).switchTo(name(0), isSync ? Mode.async(INTERVAL) : Mode.sync(), Scope.CLUSTER);
-        });
+        work.measure(() -> simulation.advance(INTERVAL.multipliedBy(TIMES)));
+        double idleMicros = work.take().millis() * 1_000 / TIMES / nodes.size();
         int times = topics * nodes.size();
-        return new Row(
-                mode,
-                topics,
-                (double) open.bytes() / times,
-                open.millis() * 1_000 / times,
-                idle,
-                write - idle,
-                switched - idle);
-    }
-
-    /** Microseconds of a node in a second that begins with this. */
-    private double secondsOf(Runnable event) {
-        for (int time = 0; time < TIMES; time++) {
-            work.measure(() -> {
-                event.run();
-                simulation.advance(INTERVAL);
-            });
-        }
-        return work.take().millis() * 1_000 / TIMES / nodes.size();
+        return new Row(mode, topics, (double) open.bytes() / times, open.millis() * 1_000 / times, idleMicros);
     }
 }

@@ -12,7 +12,6 @@ public final class ScaleRuns {
     private static final List<Integer> NODES = List.of(8, 32, 128, 512);
     private static final List<Integer> TOPICS = List.of(100, 1_000, 10_000);
     private static final List<Integer> KEYS = List.of(1_000, 10_000, 100_000, 1_000_000);
-    private static final List<Integer> SUBSCRIBERS = List.of(1, 10, 100, 1_000);
 
     /** Subscribers of keys that are not written. */
     private static final int OTHERS = 10_000;
@@ -31,14 +30,10 @@ public final class ScaleRuns {
             List<ManyNodes.Row> nodes,
             List<ManyTopics.Row> topics,
             List<ManyKeys.Row> keys,
-            List<ManySubscribers.Row> subscribers,
             List<ManySubscribers.OthersRow> others) {}
 
-    public Result measure() throws InterruptedException {
-        List<ManyNodes.Row> nodes = new ArrayList<>();
-        for (int count : some(NODES, "nodes")) {
-            nodes.add(ManyNodes.measure(count));
-        }
+    public Result measure() {
+        List<ManyNodes.Row> nodes = idleNodes();
         List<ManyTopics.Row> topics = new ArrayList<>();
         for (Mode mode : List.of(Mode.sync(), Mode.async(Duration.ofSeconds(1)))) {
             for (int count : some(TOPICS, "topics")) {
@@ -49,11 +44,12 @@ public final class ScaleRuns {
         for (int count : some(KEYS, "keys")) {
             keys.addAll(ManyKeys.measure(count));
         }
-        List<ManySubscribers.Row> subscribers = new ArrayList<>();
-        for (int count : some(SUBSCRIBERS, "subscribers")) {
-            subscribers.add(ManySubscribers.measure(count));
-        }
-        return new Result(nodes, topics, keys, subscribers, ManySubscribers.measureOthers(OTHERS));
+        return new Result(nodes, topics, keys, ManySubscribers.measureOthers(OTHERS));
+    }
+
+    /** Measures clusters without updates. */
+    public List<ManyNodes.Row> idleNodes() {
+        return some(NODES, "nodes").stream().map(ManyNodes::measure).toList();
     }
 
     private List<Integer> some(List<Integer> counts, String what) {

@@ -3,12 +3,11 @@ package io.fluxgossip.benchmarks.tables;
 import io.fluxgossip.benchmarks.clusters.ClusterRuns.Result;
 import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Figure;
+import io.fluxgossip.benchmarks.clusters.Turns;
 import io.fluxgossip.benchmarks.clusters.peers.Peer;
-import io.fluxgossip.benchmarks.jvm.Spread;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,8 +34,8 @@ public final class ClusterTables {
 
             ### Flux Gossip with its default settings, compared with the best other library
 
-            | | median (lowest to highest) |
-            |---|---:|
+            | Figure | Flux Gossip | Other library | Times as good |
+            |---|---:|---:|---:|
             """;
 
     private ClusterTables() {}
@@ -49,7 +48,7 @@ public final class ClusterTables {
                     results.stream().filter(result -> result.nodes() == size).toList();
             text.append("### ").append(size).append(" nodes\n\n").append(UPDATES);
             of.forEach(result -> text.append(updates(result)));
-            text.append("\n").append(winners(of)).append("\n");
+            text.append("\n");
         }
         int smallest = sizes.stream().min(Comparator.naturalOrder()).orElseThrow();
         text.append("### Memory, joining and a stalled subscriber, ")
@@ -63,9 +62,9 @@ public final class ClusterTables {
     }
 
     /** Results of Flux Gossip as multiples of the best other library; empty if that was not measured. */
-    public static String inTurn(Map<Comparison, Spread> compared) {
+    public static String inTurn(Map<Comparison, Turns.Compared> compared) {
         StringBuilder text = new StringBuilder(compared.isEmpty() ? "" : IN_TURN);
-        compared.forEach((comparison, ratios) -> text.append("| ")
+        compared.forEach((comparison, turns) -> text.append("| ")
                 .append(comparison.nodes())
                 .append(" nodes: ")
                 .append(comparison.respect())
@@ -73,8 +72,12 @@ public final class ClusterTables {
                 .append(comparison.theirs().name())
                 .append('`')
                 .append(" | ")
-                .append(NumberText.spread(ratios))
-                .append(" times |\n"));
+                .append(NumberText.median(turns.ours()))
+                .append(" | ")
+                .append(NumberText.median(turns.theirs()))
+                .append(" | ")
+                .append(NumberText.spread(turns.ratios()))
+                .append(" |\n"));
         return text.toString();
     }
 
@@ -124,7 +127,7 @@ public final class ClusterTables {
 
     private static String rate(Result result, Figure figure) {
         double value = result.get(figure);
-        return Double.isNaN(value) ? "-" : value == 0 ? "not equal" : NumberText.number(value) + "/s";
+        return Double.isNaN(value) ? "-" : value == 0 ? "not equal in 10 s" : NumberText.number(value) + "/s";
     }
 
     /** What was sent until the replicas were equal says nothing if they were not. */
@@ -138,44 +141,19 @@ public final class ClusterTables {
                 : cell(result, figure, value -> NumberText.number(value) + " s");
     }
 
-    // Who is best
-
-    private static String winners(List<Result> results) {
-        return winner("Shortest time until all nodes have an update (median)", results, Figure.SEEN_P50, false)
-                + winner("Most updates per second of one writer", results, Figure.ONE_RATE, true)
-                + winner("Most updates per second when all write", results, Figure.ALL_RATE, true)
-                + winner("Fewest bytes for a single update", results, Figure.SINGLE_BYTES, false)
-                + winner("Fewest bytes in a burst", results, Figure.ONE_BYTES, false)
-                + winner("Least idle traffic", results, Figure.IDLE_BYTES, false);
-    }
-
-    private static String winner(String what, List<Result> results, Figure figure, boolean most) {
-        Optional<Result> ours = best(results, figure, most, true);
-        Optional<Result> theirs = best(results, figure, most, false);
-        if (ours.isEmpty() || theirs.isEmpty()) {
-            return "";
-        }
-        double us = ours.get().get(figure);
-        double them = theirs.get().get(figure);
-        boolean won = most ? us >= them : us <= them;
-        Result first = won ? ours.get() : theirs.get();
-        Result second = won ? theirs.get() : ours.get();
-        double ratio = Math.max(us, them) / Math.min(us, them);
-        String times = Double.isInfinite(ratio)
-                ? "not equal in time"
-                : NumberText.number(most ? 1 / ratio : ratio) + " times that";
-        return "- " + what + ": `" + first.peer().name() + "`. The best "
-                + (won ? "other library" : "of Flux Gossip")
-                + ", `" + second.peer().name() + "`: " + times + ".\n";
-    }
-
-    /** Of those whose replicas were equal. */
-    private static Optional<Result> best(List<Result> results, Figure figure, boolean most, boolean ours) {
-        Comparator<Result> by = Comparator.comparingDouble(result -> result.get(figure));
-        return results.stream()
-                .filter(result -> result.peer().isOurs() == ours)
-                .filter(result -> Double.isFinite(result.get(figure)))
-                .filter(result -> figure != Figure.ONE_BYTES || result.get(Figure.ONE_RATE) > 0)
-                .max(most ? by : by.reversed());
+    /** Formats the counts of each library, which depend little on the machine. */
+    static String traffic(List<Result> results) {
+        StringBuilder text = new StringBuilder("""
+                | Library | Bytes per update and replica | Idle bytes per node and second | Heap per empty node | Settings |
+                |---|---:|---:|---:|---|
+                """);
+        results.forEach(result -> text.append(row(
+                result,
+                Stream.of(
+                        cell(result, Figure.SINGLE_BYTES, NumberText::bytes),
+                        cell(result, Figure.IDLE_BYTES, NumberText::bytes),
+                        cell(result, Figure.HEAP, NumberText::bytes),
+                        result.peer().settings()))));
+        return text.toString();
     }
 }

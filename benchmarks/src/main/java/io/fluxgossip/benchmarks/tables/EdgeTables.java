@@ -41,6 +41,19 @@ public final class EdgeTables {
                 .toString();
     }
 
+    /** Formats the bursts alone. */
+    static String bursts(EdgeRuns.Result result) {
+        StringBuilder text = new StringBuilder("""
+                | Burst between two nodes | Updates | With mutual TLS | Plain RSocket | Nodes / RSocket |
+                |---|---:|---:|---:|---:|
+                """);
+        result.bursts()
+                .forEach((load, slices) -> text.append("| " + name(load) + " | " + rate(load, slices, Contender.NODES)
+                        + " | " + rate(load, slices, Contender.TLS) + " | " + rate(load, slices, Contender.RSOCKET)
+                        + " | " + ratio(slices.speedUpOver(Contender.RSOCKET)) + " |\n"));
+        return text.toString();
+    }
+
     private static String encrypted(Load load, Slices slices) {
         return "| " + name(load) + " | " + rate(load, slices, Contender.TLS) + " | "
                 + ratio(slices.slowDownFrom(Contender.TLS)) + " |\n";
@@ -59,25 +72,21 @@ public final class EdgeTables {
     }
 
     private static String ratio(Spread spread) {
-        return "**" + NumberText.number(spread.median()) + "** " + NumberText.range(spread);
+        return NumberText.spread(spread);
     }
 
-    static String name(Load load) {
+    private static String name(Load load) {
         return NumberText.number(load.updates()) + " x " + size(load) + ", "
                 + (load.isDistinct() ? "each with its own key" : NumberText.number(load.keys()) + " keys");
     }
 
     /** The size of a value, as text. */
-    static String size(Load load) {
+    private static String size(Load load) {
         return load.valueBytes() == 64 ? "64 B" : "1 KiB";
     }
 
     private static String rate(Load load, Slices slices, Contender contender) {
-        return NumberText.number(perSecond(load, slices, contender)) + "/s";
-    }
-
-    static double perSecond(Load load, Slices slices, Contender contender) {
-        return load.updates() / slices.median(contender);
+        return NumberText.measured(load.updates() / slices.median(contender)) + "/s";
     }
 
     private static String single(Slices slices) {

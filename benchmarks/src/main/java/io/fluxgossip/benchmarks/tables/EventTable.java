@@ -2,6 +2,7 @@ package io.fluxgossip.benchmarks.tables;
 
 import io.fluxgossip.benchmarks.events.EventRuns;
 import io.fluxgossip.benchmarks.events.StalledSubscriber;
+import io.fluxgossip.benchmarks.jvm.Spread;
 import java.util.List;
 
 /** How long events take with different libraries, as a Markdown table. */
@@ -19,8 +20,16 @@ public final class EventTable {
         results.forEach(result ->
                 text.append("| " + result.nodes() + " | " + result.peer().name() + " | "
                         + result.peer().settings() + " | " + NumberText.spread(result.millis()) + " ms | "
-                        + NumberText.spread(result.rate()) + " |\n"));
+                        + rates(result.rate()) + " |\n"));
         return text.toString();
+    }
+
+    /** A run that has lost events has no rate. */
+    private static String rates(Spread all) {
+        Spread complete =
+                new Spread(all.values().stream().filter(rate -> rate > 0).toList());
+        int lossy = all.values().size() - complete.values().size();
+        return NumberText.spread(complete) + (lossy == 0 ? "" : "; " + lossy + " runs lost events");
     }
 
     /** With and without a subscriber that requests nothing. */

@@ -16,18 +16,20 @@ public final class JmhTables {
     public static String of(JmhRuns.Results results) {
         StringBuilder text = new StringBuilder(HEAD);
         results.rows().forEach(row -> text.append(row(row)));
-        text.append("\nHeap of one entry with a key of 16 B and a value of 64 B, all in: **")
-                .append(NumberText.number(results.heapWritten()))
-                .append(" B** where it was written, **")
-                .append(NumberText.number(results.heapHeard()))
-                .append(" B** where it was read off the wire.\n");
-        return text.toString();
+        return text + "\nA time is left out where its error exceeds it.\n\n" + heap(results);
+    }
+
+    static String heap(JmhRuns.Results results) {
+        return "An entry with a key of 16 B and a value of 64 B takes " + NumberText.measured(results.heapWritten())
+                + " B of heap on the node that wrote it, and " + NumberText.measured(results.heapHeard())
+                + " B on the others.\n";
     }
 
     private static String row(Row row) {
-        String error = Double.isNaN(row.error()) ? "-" : NumberText.number(row.error());
+        String time = row.error() > row.score()
+                ? "- | -"
+                : NumberText.measured(row.score()) + " " + row.unit() + " | " + NumberText.measured(row.error());
         String allocated = Double.isNaN(row.allocated()) ? "-" : NumberText.number(row.allocated()) + " B";
-        return "| `" + row.name() + "` | " + NumberText.number(row.score()) + " " + row.unit() + " | " + error + " | "
-                + allocated + " |\n";
+        return "| `" + row.name() + "` | " + time + " | " + allocated + " |\n";
     }
 }

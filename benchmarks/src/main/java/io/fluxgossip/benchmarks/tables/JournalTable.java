@@ -7,8 +7,8 @@ import java.util.List;
 public final class JournalTable {
 
     private static final String HEAD = """
-            | Measurement | Value | Target |
-            |---|---:|---:|
+            | Durable topics, entries of 80 B | Value |
+            |---|---:|
             """;
 
     private JournalTable() {}
@@ -19,8 +19,6 @@ public final class JournalTable {
                 .append(row.what())
                 .append(" | ")
                 .append(row.figure())
-                .append(" | ")
-                .append(row.wanted())
                 .append(" |\n"));
         return text.toString();
     }

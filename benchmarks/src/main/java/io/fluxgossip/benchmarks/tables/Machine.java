@@ -25,8 +25,8 @@ final class Machine {
                 + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ", JVM "
                 + Runtime.version() + "; "
                 + (Jvm.isAlone()
-                        ? "each cluster on a loopback interface of its own.\n\n"
-                        : "bytes are those of a loopback interface that others may have used, too.\n\n")
+                        ? "each cluster on a loopback interface of its own.\n"
+                        : "bytes are those of a loopback interface that others may have used, too.\n")
                 + "Versions: " + list + ".\n";
     }
 

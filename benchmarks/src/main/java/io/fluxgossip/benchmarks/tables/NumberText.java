@@ -23,12 +23,30 @@ final class NumberText {
         return Math.round(number / step) * step;
     }
 
-    /** The median, and from where to where it was. */
-    static String spread(Spread spread) {
-        return number(spread.median()) + " " + range(spread);
+    /**
+     * Formats a time, or another figure that cannot be negative.
+     *
+     * @throws IllegalArgumentException if it is negative, which shows that the measurement is wrong
+     */
+    static String measured(double number) {
+        if (number < 0) {
+            throw new IllegalArgumentException("a measurement is negative, " + number + "; no table was written");
+        }
+        return Double.isNaN(number) ? "-" : number(number);
     }
 
-    static String range(Spread spread) {
+    /** Formats the median; a dash if there is none, or its error exceeds it. */
+    static String median(Spread spread) {
+        measured(spread.least());
+        return spread.isReliable() ? number(spread.median()) : "-";
+    }
+
+    /** Formats the {@link #median} with the lowest and the highest value. */
+    static String spread(Spread spread) {
+        return median(spread) + (spread.isReliable() ? " " + range(spread) : "");
+    }
+
+    private static String range(Spread spread) {
         return "(" + number(spread.least()) + " to " + number(spread.most()) + ")";
     }
 

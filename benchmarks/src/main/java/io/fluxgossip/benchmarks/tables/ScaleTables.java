@@ -1,7 +1,5 @@
 package io.fluxgossip.benchmarks.tables;
 
-import io.fluxgossip.benchmarks.charts.LogChart;
-import io.fluxgossip.benchmarks.charts.LogChart.Point;
 import io.fluxgossip.benchmarks.scale.ManyKeys;
 import io.fluxgossip.benchmarks.scale.ManyNodes;
 import io.fluxgossip.benchmarks.scale.ManySubscribers;
@@ -9,9 +7,8 @@ import io.fluxgossip.benchmarks.scale.ManyTopics;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 
-/** Costs by number of keys, topics, nodes and subscribers, as Markdown tables and a picture. */
+/** Costs by number of keys, topics, nodes and subscribers, as Markdown tables. */
 public final class ScaleTables {
 
     private ScaleTables() {}
@@ -22,14 +19,13 @@ public final class ScaleTables {
         nodes(result.nodes(), text);
         topics(result.topics(), text);
         keys(result.keys(), text);
-        subscribers(result.subscribers(), text);
         others(result.others(), text);
         return text.toString();
     }
 
-    private static void nodes(List<ManyNodes.Row> nodes, StringBuilder text) {
+    static void nodes(List<ManyNodes.Row> nodes, StringBuilder text) {
         text.append("""
-                | idle nodes | sent per node and second | connections opened | work |
+                | Idle nodes | Sent per node and second | Connections opened | CPU time |
                 |---:|---:|---:|---:|
                 """);
         for (ManyNodes.Row row : nodes) {
@@ -46,20 +42,18 @@ public final class ScaleTables {
     private static void topics(List<ManyTopics.Row> topics, StringBuilder text) {
         text.append("""
 
-                | topics | mode | CPU time to open one | memory of one | CPU time per idle second | a write | a switch of the mode |
-                |---:|---|---:|---:|---:|---:|---:|
+                | topics | mode | CPU time to open one | allocated to open one | CPU time per idle second |
+                |---:|---|---:|---:|---:|
                 """);
         for (ManyTopics.Row row : topics) {
             text.append(String.format(
                     Locale.ROOT,
-                    "| %,d | %s | %,.0f µs | %,.0f B | %,.0f µs | %,.0f µs | %,.0f µs |%n",
+                    "| %,d | %s | %,.0f µs | %,.0f B | %,.0f µs |%n",
                     row.topics(),
                     row.mode(),
                     row.openMicros(),
                     row.openBytes(),
-                    row.idleMicros(),
-                    row.writeMicros(),
-                    row.switchMicros()));
+                    row.idleMicros()));
         }
     }
 
@@ -80,18 +74,6 @@ public final class ScaleTables {
         }
     }
 
-    private static void subscribers(List<ManySubscribers.Row> subscribers, StringBuilder text) {
-        text.append("""
-
-                | subscribers of all changes | CPU time of a write | allocated |
-                |---:|---:|---:|
-                """);
-        for (ManySubscribers.Row row : subscribers) {
-            text.append(String.format(
-                    Locale.ROOT, "| %,d | %,.1f µs | %,.0f B |%n", row.subscribers(), row.micros(), row.bytes()));
-        }
-    }
-
     private static void others(List<ManySubscribers.OthersRow> others, StringBuilder text) {
         text.append("""
 
@@ -102,39 +84,5 @@ public final class ScaleTables {
             text.append(String.format(
                     Locale.ROOT, "| %,d of %s | %.2f times |%n", row.subscribers(), row.what(), row.times()));
         }
-    }
-
-    /** How much more something costs among more of its kind. */
-    static String picture(ScaleRuns.Result result) {
-        List<ManyTopics.Row> sync =
-                result.topics().stream().filter(row -> row.mode().pushes()).toList();
-        List<ManyKeys.Row> writes = result.keys().stream()
-                .filter(row -> row.what().equals(ManyKeys.NEW_VALUES))
-                .toList();
-        return new LogChart("how many there are", "times what it costs among the fewest")
-                .line(
-                        "nodes: bytes of one at rest",
-                        "#2563eb",
-                        growth(result.nodes(), ManyNodes.Row::nodes, ManyNodes.Row::bytes))
-                .line(
-                        "topics: a write to one",
-                        "#d97706",
-                        growth(sync, ManyTopics.Row::topics, ManyTopics.Row::writeMicros))
-                .line(
-                        "keys: a write to one",
-                        "#059669",
-                        growth(writes, ManyKeys.Row::keys, row -> row.allMillis() / row.keys()))
-                .line(
-                        "subscribers: a write",
-                        "#db2777",
-                        growth(result.subscribers(), ManySubscribers.Row::subscribers, ManySubscribers.Row::micros))
-                .svg();
-    }
-
-    private static <R> List<Point> growth(List<R> rows, ToDoubleFunction<R> count, ToDoubleFunction<R> cost) {
-        return rows.stream()
-                .map(row ->
-                        new Point(count.applyAsDouble(row), cost.applyAsDouble(row) / cost.applyAsDouble(rows.get(0))))
-                .toList();
     }
 }

@@ -81,6 +81,8 @@ class CostsCommandTest {
                 "clusters --out src            | benchmarks clusters: --out: no page can be written at 'src'",
                 "trial --nodes 3               | benchmarks trial: Missing required option: '--peer=<peer>'",
                 "trial --nodes 3 --peer nobody | benchmarks trial: Invalid value for option '--peer': there is no peer",
+                "processes --turns 0           | benchmarks processes: --turns must be at least 1, was 0",
+                "processes --peer nobody       | benchmarks processes: --peer: there is no library 'nobody'",
                 "edge fast                     | benchmarks edge: Unmatched argument at index 1: 'fast'",
                 "edge --out src                | benchmarks edge: --out: no page can be written at 'src'",
                 "jmh --out src                 | benchmarks jmh: --out: no page can be written at 'src'",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.benchmarks.clusters.ClusterRuns.Result;
 import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Figure;
+import io.fluxgossip.benchmarks.clusters.Turns;
 import io.fluxgossip.benchmarks.clusters.peers.Peers;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import java.util.EnumMap;
@@ -29,13 +30,10 @@ class ClusterTablesTest {
     }
 
     @Test
-    void theBestIsNamedWhoeverItIs() {
-        Result ours = result("flux", 2);
-        Result theirs = result("jgroups", 1);
-        assertThat(ClusterTables.of(List.of(ours, theirs)))
-                .contains("(median): `jgroups`. The best of Flux Gossip, `flux`: 2.00 times that");
-        assertThat(ClusterTables.of(List.of(result("flux tree", 1), result("hazelcast", 4))))
-                .contains("(median): `flux tree`. The best other library, `hazelcast`: 4.00 times that");
+    void aSingleRunShowsItsFiguresWithoutARanking() {
+        assertThat(ClusterTables.of(List.of(result("flux", 2), result("jgroups", 1))))
+                .contains("| `flux` | - | 2.00 ms |", "| `jgroups` | - | 1.00 ms |")
+                .doesNotContain("times");
     }
 
     @Test
@@ -43,9 +41,12 @@ class ClusterTablesTest {
         Comparison seen = Comparison.among(List.of(
                         result("flux", 2), result("flux tree", 1), result("jgroups", 1), result("hazelcast", 3)))
                 .get(0);
-        assertThat(ClusterTables.inTurn(Map.of(seen, new Spread(List.of(0.9, 1.2, 1.1)))))
-                .contains(
-                        "| 5 nodes: time until all nodes have an update, compared with `jgroups` | 1.10 (0.90 to 1.20) times |");
+        Turns.Compared turns = new Turns.Compared(
+                new Spread(List.of(1.0, 1.0, 1.0)),
+                new Spread(List.of(0.9, 1.2, 1.1)),
+                new Spread(List.of(0.9, 1.2, 1.1)));
+        assertThat(ClusterTables.inTurn(Map.of(seen, turns)))
+                .contains("an update, compared with `jgroups` | 1.00 | 1.10 | 1.10 (0.90 to 1.20) |");
         assertThat(ClusterTables.inTurn(Map.of())).isEmpty();
     }
 
@@ -64,7 +65,7 @@ class ClusterTablesTest {
         figures.put(Figure.JOIN_10000, Double.NaN);
         Result result = new Result(Peers.all().get(0), 5, figures, "ended");
         assertThat(ClusterTables.of(List.of(result)))
-                .contains("| `flux` | - | - | - | not equal | - | - | - | - | - | - | - |")
+                .contains("| `flux` | - | - | - | not equal in 10 s | - | - | - | - | - | - | - |")
                 .contains("| - | - | not in time | not filled | - | - | - | - |");
     }
 }

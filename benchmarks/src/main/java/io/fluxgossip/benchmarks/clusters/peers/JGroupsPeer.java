@@ -15,7 +15,7 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
 
 /** JGroups' ReplicatedHashMap. */
-record JGroupsPeer(String name, String settings, Consumer<TP> tuning) implements Peer {
+public record JGroupsPeer(String name, String settings, Consumer<TP> tuning) implements Peer {
 
     private static final long STATE_TIMEOUT_MILLIS = 60_000;
 
@@ -41,17 +41,8 @@ record JGroupsPeer(String name, String settings, Consumer<TP> tuning) implements
 
         @Override
         public void start() throws Exception {
-            int number = before + channels.size();
-            JChannel channel = new JChannel("tcp.xml").name("node-" + number);
-            TP transport = channel.getProtocolStack().getTransport();
-            InetAddress loopback = InetAddress.getLoopbackAddress();
-            transport.setBindAddress(loopback);
-            transport.setBindPort(port + number);
-            tuning.accept(transport);
-            TCPPING discovery = channel.getProtocolStack().findProtocol(TCPPING.class);
-            discovery.setInitialHosts(IntStream.rangeClosed(0, number)
-                    .mapToObj(node -> new InetSocketAddress(loopback, port + node))
-                    .toList());
+            JChannel channel = channel(before + channels.size(), port);
+            tuning.accept(channel.getProtocolStack().getTransport());
             channel.connect("benchmark");
             ReplicatedHashMap<String, String> map = new ReplicatedHashMap<>(channel);
             map.start(STATE_TIMEOUT_MILLIS);
@@ -62,7 +53,7 @@ record JGroupsPeer(String name, String settings, Consumer<TP> tuning) implements
         @Override
         public Runnable stall(int node) {
             CountDownLatch gate = new CountDownLatch(1);
-            maps.get(node).addNotifier(new Stalled(gate));
+            maps.get(node).addNotifier(new Subscriber(value -> Gates.await(gate)));
             return gate::countDown;
         }
 
@@ -72,10 +63,23 @@ record JGroupsPeer(String name, String settings, Consumer<TP> tuning) implements
         }
     }
 
-    private record Stalled(CountDownLatch gate) implements ReplicatedHashMap.Notification<String, String> {
+    /** Creates a channel on loopback from {@code tcp.xml}. Node 0 has this port, and the others follow. */
+    public static JChannel channel(int number, int port) throws Exception {
+        JChannel channel = new JChannel("tcp.xml").name("node-" + number);
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        channel.getProtocolStack().getTransport().setBindAddress(loopback).setBindPort(port + number);
+        TCPPING discovery = channel.getProtocolStack().findProtocol(TCPPING.class);
+        discovery.setInitialHosts(IntStream.rangeClosed(0, number)
+                .mapToObj(node -> new InetSocketAddress(loopback, port + node))
+                .toList());
+        return channel;
+    }
+
+    /** Passes on each value that is written to a map. */
+    public record Subscriber(Consumer<String> values) implements ReplicatedHashMap.Notification<String, String> {
         @Override
         public void entrySet(String key, String value) {
-            Gates.await(gate);
+            values.accept(value);
         }
 
         @Override

@@ -94,9 +94,9 @@ public final class Peers {
                 .toList();
     }
 
-    /** The same, and of each other library only the setting that does best where time is short. */
+    /** Returns the compared libraries without the further settings of ScaleCube and Pekko. */
     public static List<Peer> few() {
-        List<String> left = List.of("scalecube", "pekko", "pekko writeall", "hazelcast tuned", "jgroups");
+        List<String> left = List.of("scalecube tuned", "pekko tuned", "pekko writeall", "pekko writeall tuned");
         return compared().stream().filter(peer -> !left.contains(peer.name())).toList();
     }
 

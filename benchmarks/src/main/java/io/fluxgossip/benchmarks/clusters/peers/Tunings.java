@@ -5,11 +5,11 @@ import com.hazelcast.config.InMemoryFormat;
 import org.jgroups.protocols.TP;
 
 /** The settings of compared libraries that differ from their defaults. */
-final class Tunings {
+public final class Tunings {
 
     private Tunings() {}
 
-    static Config hazelcast(Config config) {
+    public static Config hazelcast(Config config) {
         config.getReplicatedMapConfig("benchmark").setInMemoryFormat(InMemoryFormat.BINARY);
         return config.setProperty("hazelcast.partition.count", "31")
                 .setProperty("hazelcast.operation.thread.count", "2")
@@ -18,7 +18,7 @@ final class Tunings {
                 .setProperty("hazelcast.event.thread.count", "2");
     }
 
-    static void jgroups(TP transport) {
+    public static void jgroups(TP transport) {
         transport.getThreadPool().setMaxThreads(8);
         if (transport instanceof org.jgroups.protocols.TCP tcp) {
             tcp.tcpNodelay(true);

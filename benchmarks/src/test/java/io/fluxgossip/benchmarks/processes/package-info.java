@@ -1,0 +1,4 @@
+@NullMarked
+package io.fluxgossip.benchmarks.processes;
+
+import org.jspecify.annotations.NullMarked;
