@@ -39,9 +39,9 @@ import reactor.util.Loggers;
 
 /**
  * Creates the parts of a running node and connects them: the core, the loop that runs it, connections, topics and
- * health.
+ * health. It is also the node as its transport sees it.
  */
-public final class Engine {
+public final class Engine implements Transport.Host {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -71,7 +71,7 @@ public final class Engine {
         RandomGenerator random = settings.random();
         Random pauses = new Random(random.nextLong());
         this.core = new GossipCore(settings.config(), random);
-        settings.failAfterRefusing().ifPresent(core.lifecycle()::failAfterRefusing);
+        settings.failAfterRefusing().ifPresent(core::failAfterRefusing);
         this.members = new Members(core.self(), settings.timers(), settings.delivery());
         this.loop = new Loop(core.self(), settings.timers(), settings.delivery(), this::noteClockStep, this::afterTurn);
         this.search = new SeedSearch(loop, members, pauses);
@@ -133,22 +133,20 @@ public final class Engine {
     }
 
     private void review() {
-        connections.moved().ifPresent(own -> loop.input(now -> core.lifecycle().moved(now, textOf(own))));
+        connections.moved().ifPresent(own -> loop.input(now -> core.moved(now, textOf(own))));
         joining.review(loop.now());
-        healthMonitor.judge(
-                loop.now(),
-                core.localHealth(),
-                clock.isWrong(),
-                core.lifecycle().namesake());
+        healthMonitor.judge(loop.now(), core.localHealth(), clock.isWrong(), core.namesake());
         durable.reviewAll();
     }
 
-    NodeId id() {
+    @Override
+    public NodeId id() {
         return core.self();
     }
 
     /** Safe from any thread: peers may connect before this node has begun. */
-    Hello hello(Address own) {
+    @Override
+    public Hello hello(Address own) {
         MemberState begun = core.memberState();
         return new Hello(
                 settings.cluster(),
@@ -157,8 +155,8 @@ public final class Engine {
                 settings.maxMessageBytes());
     }
 
-    /** Why this node does not want a peer; empty if it does. Safe from any thread. */
-    Optional<String> refusalOf(NodeId peer) {
+    @Override
+    public Optional<String> refusalOf(NodeId peer) {
         return settings.config().admits(peer)
                 ? Optional.empty()
                 : Optional.of("its rights do not allow " + peer.name() + " to be a member");
@@ -180,7 +178,8 @@ public final class Engine {
         return loop;
     }
 
-    Meters meters() {
+    @Override
+    public Transport.Traffic traffic() {
         return meters;
     }
 
@@ -196,12 +195,14 @@ public final class Engine {
         return healthMonitor;
     }
 
-    OwnCertificate certificate() {
+    @Override
+    public Transport.Certificate certificate() {
         return certificate;
     }
 
-    Pipeline pipeline() {
-        return pipeline;
+    @Override
+    public Transport.Inbound connected(Transport.Connection connection) {
+        return pipeline.connected(connection);
     }
 
     public Connections connections() {
@@ -244,7 +245,7 @@ public final class Engine {
                     return connections.joined();
                 })
                 .flatMapMany(Flux::fromIterable)
-                .flatMap(session -> loop.internalCall(() -> core.lifecycle().memberExchange(loop.now(), session.peer()))
+                .flatMap(session -> loop.internalCall(() -> core.memberExchange(loop.now(), session.peer()))
                         .flatMap(session.connection()::exchange)
                         .onErrorResume(gone -> Mono.empty()))
                 .then()

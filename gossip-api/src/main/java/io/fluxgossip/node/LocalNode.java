@@ -22,7 +22,6 @@ import io.fluxgossip.node.journal.JournalContents;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.LocalTopic;
-import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -68,47 +67,13 @@ final class LocalNode implements GossipNode {
     static Mono<GossipNode> start(NodeSettings settings, JournalContents contents, Transport transport) {
         Engine engine = new Engine(settings, contents);
         return transport
-                .listen(new Host(engine))
+                .listen(engine)
                 .<GossipNode>map(listener -> {
                     LOG.info(
                             "{} of cluster {} is listening on {}", engine.id(), settings.cluster(), listener.address());
                     return new LocalNode(engine, listener, engine.opened(listener));
                 })
                 .doOnError(failure -> engine.close());
-    }
-
-    /** The node as its transport sees it. */
-    private record Host(Engine engine) implements Transport.Host {
-
-        @Override
-        public NodeId id() {
-            return engine.id();
-        }
-
-        @Override
-        public Hello hello(Address own) {
-            return engine.hello(own);
-        }
-
-        @Override
-        public Optional<String> refusalOf(NodeId peer) {
-            return engine.refusalOf(peer);
-        }
-
-        @Override
-        public Transport.Inbound connected(Transport.Connection connection) {
-            return engine.pipeline().connected(connection);
-        }
-
-        @Override
-        public Transport.Traffic traffic() {
-            return engine.meters();
-        }
-
-        @Override
-        public Transport.Certificate certificate() {
-            return engine.certificate();
-        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.event.Senders;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
@@ -27,8 +28,10 @@ import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -53,14 +56,12 @@ public final class GossipCore {
     private final CoreContext context;
     private final Topics topics;
     private final EndOfInput end;
-    private final CoreLifecycle lifecycle;
 
     public GossipCore(NodeConfig config, RandomGenerator random) {
         parts = new CoreParts(config, random);
         context = parts.context;
         topics = parts.topics;
         end = new EndOfInput(parts);
-        lifecycle = new CoreLifecycle(parts, end);
     }
 
     public NodeId self() {
@@ -364,14 +365,74 @@ public final class GossipCore {
         return end.process(now, () -> timer.on(parts.timers));
     }
 
-    /** Leaves at once: peers are sent what they lack, and this node is gone for them; see {@link #lifecycle}. */
-    public List<Effect> leave(long now) {
-        return lifecycle.leave(now);
+    // Joining and leaving a cluster
+
+    /** Reports that this node, which began as {@link MemberState#joining}, has found a cluster or begun one. */
+    public List<Effect> joined(long now) {
+        return end.process(now, () -> parts.membership.joined());
     }
 
-    /** Returns the inputs for joining and leaving a cluster. */
-    public CoreLifecycle lifecycle() {
-        return lifecycle;
+    /** Changes the address at which members reach this node. */
+    public List<Effect> moved(long now, String address) {
+        return end.process(now, () -> parts.membership.move(address));
+    }
+
+    /**
+     * A peer has answered an exchange that does not belong to the regular ones. Its answer contains updates about
+     * members, and perhaps its clock, which it does not send again for a minute.
+     */
+    public List<Effect> answered(long now, long askedMillis, NodeId peer, Message.Answer answer) {
+        return end.process(now, () -> {
+            if (answer.clockMillis() > 0) {
+                context.compareClock(peer, answer.clockMillis(), now - askedMillis);
+            }
+            parts.membership.merge(peer, answer.memberUpdates());
+        });
+    }
+
+    /** Returns the number of members that only peers know; at least 1 until a peer has reported its count. */
+    public int unknownMembers() {
+        return parts.membership.unknownMembers();
+    }
+
+    /** Returns another running node that has this node's name; null if there is none. */
+    public @Nullable MemberState namesake() {
+        return parts.membership.namesake();
+    }
+
+    /** Creates a request for the digests of these topics, or of as many as fit into a message. */
+    public StateQuery stateQuery(long now, NodeId peer, Collection<String> names) {
+        context.begin(now);
+        List<DigestRequest> requests =
+                names.stream().map(name -> topics.get(name).compareOutright()).toList();
+        Message.Exchange message = parts.exchanges.apart(peer, requests);
+        Map<String, Long> written = new HashMap<>();
+        for (DigestRequest request : message.requests()) {
+            OpenTopic topic = topics.get(request.topic());
+            written.put(topic.name(), topic.replica().watermark(topic.writer()));
+        }
+        return new StateQuery(message, written);
+    }
+
+    /** Begins to leave: peers are sent all that they lack, and this node fetches nothing large any more. */
+    public List<Effect> handOver(long now) {
+        return end.process(now, () -> parts.leave.begin());
+    }
+
+    /** Informs the members that this node has left. The entries that they lack are still sent. */
+    public List<Effect> leave(long now) {
+        return end.process(now, () -> parts.leave.goodbye());
+    }
+
+    /** Creates an exchange without topics, by which a peer receives the state of this member at once. */
+    public Message.Exchange memberExchange(long now, NodeId peer) {
+        context.begin(now);
+        return parts.exchanges.apart(peer, List.of());
+    }
+
+    /** Sets how long the address of a member must refuse connections before the member has failed. */
+    public void failAfterRefusing(Duration time) {
+        parts.membership.failAfterRefusing(time);
     }
 
     // Questions of peers

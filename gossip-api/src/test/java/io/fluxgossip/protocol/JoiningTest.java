@@ -105,7 +105,7 @@ class JoiningTest {
     @Test
     void theClockInTheAnswerToAQuestionAboutTopicsCounts() {
         Message.Answer answer = new Message.Answer(List.of(), false, List.of(), PiggybackedUpdates.NONE, NOW + 90_000);
-        core.lifecycle().answered(NOW, NOW, seed.member(), answer);
+        core.answered(NOW, NOW, seed.member(), answer);
         assertThat(core.clockAheadMillis()).isEqualTo(-90_000);
     }
 }

@@ -29,7 +29,7 @@ class StateQueryTest {
     }
 
     private StateQuery stateQuery() {
-        return cores.coreA.lifecycle().stateQuery(TwoCores.NOW, cores.b, List.of(TwoCores.TOPIC));
+        return cores.coreA.stateQuery(TwoCores.NOW, cores.b, List.of(TwoCores.TOPIC));
     }
 
     private Map<String, StateQuery.Held> heldBy(DigestResponse... responses) {

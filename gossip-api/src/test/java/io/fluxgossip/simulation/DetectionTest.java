@@ -169,9 +169,7 @@ class DetectionTest {
     @Test
     void withTheSettingAKilledProcessHasFailedAfterTwoSeconds() {
         assertThat(untilFailedEverywhere(simulation -> {
-                    simulation
-                            .living()
-                            .forEach(node -> node.core().lifecycle().failAfterRefusing(Duration.ofSeconds(1)));
+                    simulation.living().forEach(node -> node.core().failAfterRefusing(Duration.ofSeconds(1)));
                     simulation.crash("n00001");
                 }))
                 .allMatch(time -> time.toMillis() < 2_100);

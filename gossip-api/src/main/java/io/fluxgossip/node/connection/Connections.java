@@ -250,11 +250,11 @@ public final class Connections {
     /** Within the loop: asks a peer what it holds of these topics, beside the protocol's own exchanges. */
     public void inquire(Session session, Collection<String> topics, Duration longest, InquiryEnd end) {
         long askedMillis = loop.now();
-        StateQuery stateQuery = core.lifecycle().stateQuery(askedMillis, session.peer(), topics);
+        StateQuery stateQuery = core.stateQuery(askedMillis, session.peer(), topics);
         session.exchange(stateQuery.message(), longest)
                 .subscribe(
                         answer -> loop.submit(() -> {
-                            loop.carryOut(core.lifecycle().answered(loop.now(), askedMillis, session.peer(), answer));
+                            loop.carryOut(core.answered(loop.now(), askedMillis, session.peer(), answer));
                             end.ended(stateQuery, answer);
                         }),
                         failure -> loop.submit(() -> end.ended(stateQuery, null)));

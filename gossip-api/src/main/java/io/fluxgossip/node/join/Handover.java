@@ -97,7 +97,7 @@ public final class Handover {
                             topics.add(Rights.MODES);
                             return topics;
                         },
-                        () -> loop.carryOut(core.lifecycle().handOver(loop.now())),
+                        () -> loop.carryOut(core.handOver(loop.now())),
                         loop::endWrites,
                         longest)
                 .doOnTerminate(loop::endWrites);

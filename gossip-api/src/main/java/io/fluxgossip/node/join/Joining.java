@@ -112,7 +112,7 @@ public final class Joining {
             begunMillis = nowMillis;
             seen = -1;
             join("has joined a cluster");
-            knewAll = knewAll || core.lifecycle().unknownMembers() == 0;
+            knewAll = knewAll || core.unknownMembers() == 0;
         } else if (!first) {
             judge(nowMillis);
         }
@@ -182,7 +182,7 @@ public final class Joining {
         if (!joined) {
             joined = true;
             members.belong();
-            loop.carryOut(core.lifecycle().joined(loop.now()));
+            loop.carryOut(core.joined(loop.now()));
             LOG.info("{} {}", loop.id(), how);
         }
     }
@@ -219,7 +219,7 @@ public final class Joining {
     }
 
     private int unknown() {
-        return knewAll ? 0 : core.lifecycle().unknownMembers();
+        return knewAll ? 0 : core.unknownMembers();
     }
 
     /** From any thread: completes when this node belongs to a cluster, and knows the members that its peers know. */

@@ -324,6 +324,6 @@ public final class Readiness implements ExchangeObserver {
         if (!areAllMet) {
             return isLarge ? MEETING_MILLIS : RECONNECT_MILLIS;
         }
-        return core.lifecycle().unknownMembers() == 0 ? 0 : MEETING_MILLIS;
+        return core.unknownMembers() == 0 ? 0 : MEETING_MILLIS;
     }
 }

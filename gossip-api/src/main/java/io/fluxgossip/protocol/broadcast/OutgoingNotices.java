@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ final class OutgoingNotices {
 
     private final CoreContext context;
     private final Topics topics;
-    private final StrategyTable strategies;
+    private final Function<OpenTopic, Strategy> strategies;
     private final Receipts questions;
 
     /** The last push, if it contains all that its peer lacked: the next peer often lacks the same. */
@@ -32,7 +33,7 @@ final class OutgoingNotices {
 
     private record Complete(String topic, PushQueue.Lacking lacking, int largestEntry, Message.Push push) {}
 
-    OutgoingNotices(CoreContext context, Topics topics, StrategyTable strategies, Receipts questions) {
+    OutgoingNotices(CoreContext context, Topics topics, Function<OpenTopic, Strategy> strategies, Receipts questions) {
         this.context = context;
         this.topics = topics;
         this.strategies = strategies;
@@ -86,7 +87,7 @@ final class OutgoingNotices {
             Delta delta = queue.takeDelta(name, topic.replica(), budget, context);
             if (!delta.isEmpty()) {
                 Message.Push push =
-                        new Message.Push(name, delta, strategies.of(topic).hops(delta.origins()));
+                        new Message.Push(name, delta, strategies.apply(topic).hops(delta.origins()));
                 last = lacking == null || queue.lacking(name) != null
                         ? null
                         : new Complete(name, lacking, largestEntry, push);
@@ -118,6 +119,6 @@ final class OutgoingNotices {
         NavigableMap<NodeId, Long> held = new TreeMap<>();
         next.origins().forEach(origin -> held.put(origin, topic.replica().watermark(origin)));
         return new Message.Announce(
-                topic.name(), new Digest(held), strategies.of(topic).hops(held.keySet()));
+                topic.name(), new Digest(held), strategies.apply(topic).hops(held.keySet()));
     }
 }

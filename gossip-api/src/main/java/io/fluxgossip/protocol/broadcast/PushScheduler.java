@@ -14,7 +14,10 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.receipt.Receipts;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -32,7 +35,7 @@ public final class PushScheduler {
     private final Outbox outbox;
     private final PushTargets targets;
     private final PullRequests pulls;
-    private final StrategyTable strategies = new StrategyTable();
+    private final Map<String, Strategy> strategies = new HashMap<>();
     private final RequiredPeers needs = new RequiredPeers();
     private final OutgoingNotices notices;
     private final TrailingAnnouncements trailing;
@@ -51,25 +54,28 @@ public final class PushScheduler {
         this.outbox = outbox;
         this.targets = targets;
         this.pulls = pulls;
-        this.notices = new OutgoingNotices(context, topics, strategies, questions);
-        this.trailing = new TrailingAnnouncements(context, strategies);
+        this.notices = new OutgoingNotices(context, topics, this::strategyOf, questions);
+        this.trailing = new TrailingAnnouncements(context, this::strategyOf);
     }
 
     // Strategies
+
+    private Strategy strategyOf(OpenTopic topic) {
+        return Objects.requireNonNull(strategies.get(topic.name()), "a topic that is open has a strategy");
+    }
 
     /** Selects the strategy for the current mode of a topic. */
     public void choose(OpenTopic topic) {
         topic.missingUpdates().waitAsUsual();
         strategies.put(
-                topic,
+                topic.name(),
                 topic.dissemination().read(new Strategies(context, topic.holders(), links, topic, targets, pulls)));
     }
 
     /** The peers that topics in sync mode need a connection to. */
     public List<List<NodeId>> needs() {
-        return needs.review(topic -> topic.mode().pushes() && !topic.isBuiltIn()
-                ? strategies.of(topic).needs()
-                : List.of());
+        return needs.review(topic ->
+                topic.mode().pushes() && !topic.isBuiltIn() ? strategyOf(topic).needs() : List.of());
     }
 
     /** Reviews the connections that a topic needs, after a change of its mode or its holders. */
@@ -80,26 +86,26 @@ public final class PushScheduler {
 
     public void membersChanged() {
         for (OpenTopic topic : topics.all()) {
-            strategies.of(topic).membersChanged();
+            strategyOf(topic).membersChanged();
             needsChanged(topic);
         }
     }
 
     /** The next round of rumors is due. */
     public void rumorsDue(OpenTopic topic) {
-        strategies.of(topic).rumorsDue();
+        strategyOf(topic).rumorsDue();
     }
 
     /** A peer has pushed segments that contained nothing new. */
     public void stale(PeerLink from, OpenTopic topic, List<Run> known) {
         if (topic.mode().pushes() && !known.isEmpty()) {
-            strategies.of(topic).stale(from, known);
+            strategyOf(topic).stale(from, known);
         }
     }
 
     /** Stops pushing a topic to a peer that has asked for that. */
     public void pruned(NodeId from, OpenTopic topic) {
-        strategies.of(topic).pruned(from);
+        strategyOf(topic).pruned(from);
     }
 
     /**
@@ -108,10 +114,10 @@ public final class PushScheduler {
      */
     public void noteOpen(NodeId peer, OpenTopic topic, boolean isOpen) {
         if (topic.noteOpen(peer, isOpen)) {
-            Set<NodeId> before = Set.copyOf(strategies.of(topic).needs());
-            strategies.of(topic).membersChanged();
+            Set<NodeId> before = Set.copyOf(strategyOf(topic).needs());
+            strategyOf(topic).membersChanged();
             needsChanged(topic);
-            strategies.of(topic).needs().stream()
+            strategyOf(topic).needs().stream()
                     .filter(needed -> !before.contains(needed) && !isOpen)
                     .forEach(needed -> pulls.ask(needed, topic.compareOutright()));
         }
@@ -119,12 +125,12 @@ public final class PushScheduler {
 
     /** Resumes pushing a topic to a peer that has asked for that. */
     public void grafted(NodeId from, OpenTopic topic) {
-        strategies.of(topic).grafted(from);
+        strategyOf(topic).grafted(from);
     }
 
     /** Requests updates that peers have announced and that have not arrived in time. */
     public void lookForOverdue(OpenTopic topic) {
-        topic.missingUpdates().look(strategies.of(topic)::overdue);
+        topic.missingUpdates().look(strategyOf(topic)::overdue);
     }
 
     /** Announces the histories of a topic that have not gone on for a while. */
@@ -134,7 +140,7 @@ public final class PushScheduler {
 
     /** A topic was closed: nothing of it is sent any more, and connected peers are informed. */
     public void closed(OpenTopic topic) {
-        strategies.remove(topic);
+        strategies.remove(topic.name());
         needs.forget(topic);
         trailing.forget(topic);
         targets.closed(topic);
@@ -150,7 +156,7 @@ public final class PushScheduler {
     /** Local writes extended our own history. */
     public void written(OpenTopic topic, long before, int changes) {
         if (topic.mode().pushes()) {
-            strategies.of(topic).written(before, changes);
+            strategyOf(topic).written(before, changes);
             trailing.noteSpread(topic, topic.writer(), null);
         }
     }
@@ -166,7 +172,7 @@ public final class PushScheduler {
             from.pushes().raise(topic.name(), origin, source.known(), watermark);
         }
         if (watermark > before && topic.mode().pushes()) {
-            Strategy strategy = strategies.of(topic);
+            Strategy strategy = strategyOf(topic);
             strategy.extended(origin, before, changes, source);
             if (strategy.announcesOthers()) {
                 trailing.noteSpread(topic, origin, source.peer());
@@ -181,7 +187,7 @@ public final class PushScheduler {
                 .forEach((origin, known) -> from.pushes()
                         .raise(topic.name(), origin, known, topic.replica().watermark(origin)));
         if (topic.mode().pushes()) {
-            strategies.of(topic).announced(from, held, announce.hops());
+            strategyOf(topic).announced(from, held, announce.hops());
         } else {
             pulls.pullMissing(from.peer(), topic, held);
         }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ final class TrailingAnnouncements {
     private static final long WINDOWS = 20;
 
     private final CoreContext context;
-    private final StrategyTable strategies;
+    private final Function<OpenTopic, Strategy> strategies;
     private final Map<String, Spread> spreads = new HashMap<>();
 
     /** The histories of one topic that were spread. */
@@ -42,7 +43,7 @@ final class TrailingAnnouncements {
      */
     private record Last(long atMillis, NodeId from) {}
 
-    TrailingAnnouncements(CoreContext context, StrategyTable strategies) {
+    TrailingAnnouncements(CoreContext context, Function<OpenTopic, Strategy> strategies) {
         this.context = context;
         this.strategies = strategies;
     }
@@ -92,7 +93,7 @@ final class TrailingAnnouncements {
             }
             oldestFirst.remove();
             if (topic.mode().pushes()) {
-                strategies.of(topic).ended(next.getKey(), next.getValue().from());
+                strategies.apply(topic).ended(next.getKey(), next.getValue().from());
             }
         }
     }

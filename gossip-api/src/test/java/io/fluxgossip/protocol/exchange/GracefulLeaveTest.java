@@ -49,7 +49,7 @@ class GracefulLeaveTest {
         coreB.answer(NOW, a, owed.get(0).message());
 
         assertThat(TwoCores.asks(coreA.leave(NOW))).isEmpty();
-        coreB.answer(NOW, a, coreA.lifecycle().memberExchange(NOW, b));
+        coreB.answer(NOW, a, coreA.memberExchange(NOW, b));
         assertThat(coreB.memberStates().values())
                 .filteredOn(memberState -> memberState.member().equals(a))
                 .extracting(MemberState::state)
