@@ -206,7 +206,8 @@ public final class Loop {
     /** Performs effects in their order. One that fails does not stop the others. Called within the loop. */
     public void carryOut(List<Effect> some) {
         Effect.Handler handler = Objects.requireNonNull(effects, "effects have a handler before there are any");
-        for (Effect effect : some) {
+        for (int i = 0; i < some.size(); i++) {
+            Effect effect = some.get(i);
             try {
                 effect.on(handler);
             } catch (Throwable fault) {

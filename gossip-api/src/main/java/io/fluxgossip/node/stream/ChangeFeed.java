@@ -161,12 +161,14 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
      */
     public <U> void changed(List<U> updates, Function<U, K> key, Previous<U, V> previous) {
         VarHandle.fullFence();
-        for (StartingState<K, V> beginner : beginners) {
-            updates.forEach(update -> beginner.replaced(key.apply(update), previous.of(update)));
+        if (!beginners.isEmpty()) {
+            for (StartingState<K, V> beginner : beginners) {
+                updates.forEach(update -> beginner.replaced(key.apply(update), previous.of(update)));
+            }
         }
         if (open) {
-            for (U update : updates) {
-                name(key.apply(update));
+            for (int i = 0; i < updates.size(); i++) {
+                name(key.apply(updates.get(i)));
             }
             if (!isCostly && subscribers.size() <= MAX_INLINE && updates.size() <= MAX_INLINE) {
                 reading.requestHere();

@@ -120,14 +120,16 @@ public final class ChangeStreams<K, V> {
 
     /** Notifies the subscribers of these keys. Called within the loop, when the store shows the updates. */
     public void changed(List<Update> updates) {
-        for (Update update : updates) {
+        for (int i = 0; i < updates.size(); i++) {
+            Update update = updates.get(i);
             Entry previous = update.previous();
             if (update.dropped() && previous != null) {
                 dropped.add(previous.version());
             }
         }
         keys.changed(updates, KEY, SHOWN_BEFORE);
-        for (Update update : updates) {
+        for (int i = 0; i < updates.size(); i++) {
+            Update update = updates.get(i);
             parts.changed(update);
             values.changed(update.key());
         }

@@ -75,8 +75,8 @@ final class ConvergedStates {
 
     /** Within the loop: readers see a change. */
     void changed() {
-        for (Feed feed : feeds.values()) {
-            feed.lag.changed();
+        if (!feeds.isEmpty()) {
+            feeds.values().forEach(feed -> feed.lag.changed());
         }
     }
 

@@ -66,7 +66,9 @@ public final class RunApplier {
         List<Run> known = new ArrayList<>();
         List<Update> updates = new ArrayList<>(delta.entryCount());
         @Nullable NodeId from = connected ? peer : null;
-        for (Run told : delta.heldAt(context.leaseMillis()).runs()) {
+        List<Run> runs = delta.heldAt(context.leaseMillis()).runs();
+        for (int i = 0; i < runs.size(); i++) {
+            Run told = runs.get(i);
             Run run = told.hasLeases() ? topic.withLeasesChecked(told) : told;
             long upTo = claim == Claim.HOLDS_ALL_BEFORE ? run.upTo() : 0;
             Outcome outcome = topic.replica().apply(run, context.latest(), updates);

@@ -63,8 +63,8 @@ public record Delta(List<Run> runs) {
     }
 
     private boolean hasLeases() {
-        for (Run run : runs) {
-            if (run.hasLeases()) {
+        for (int i = 0; i < runs.size(); i++) {
+            if (runs.get(i).hasLeases()) {
                 return true;
             }
         }
@@ -74,8 +74,8 @@ public record Delta(List<Run> runs) {
     /** How many entries the runs carry together. */
     public int entryCount() {
         int count = 0;
-        for (Run run : runs) {
-            count += run.entries().size();
+        for (int i = 0; i < runs.size(); i++) {
+            count += runs.get(i).entries().size();
         }
         return count;
     }

@@ -42,7 +42,8 @@ public record Run(
             throw new IllegalArgumentException("gcWatermark must be 0 or more, was " + gcWatermark);
         }
         long last = after;
-        for (Entry entry : entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
             if (!entry.origin().equals(origin) || entry.timestamp() <= last || entry.timestamp() > upTo) {
                 throw new IllegalArgumentException("entry " + entry.version() + " cannot follow " + last
                         + " in the run (" + after + ", " + upTo + "] of " + origin);
@@ -50,7 +51,8 @@ public record Run(
             last = entry.timestamp();
         }
         last = after;
-        for (DormantTombstone tombstone : deleted) {
+        for (int i = 0; i < deleted.size(); i++) {
+            DormantTombstone tombstone = deleted.get(i);
             if (tombstone.timestamp() <= last || tombstone.timestamp() > upTo) {
                 throw new IllegalArgumentException("a delete at " + tombstone.timestamp() + " cannot follow " + last
                         + " in the run (" + after + ", " + upTo + "] of " + origin);
@@ -58,7 +60,8 @@ public record Run(
             last = tombstone.timestamp();
         }
         last = after;
-        for (long timestamp : oversized) {
+        for (int i = 0; i < oversized.size(); i++) {
+            long timestamp = oversized.get(i);
             if (timestamp <= last || timestamp > upTo) {
                 throw new IllegalArgumentException("an entry at " + timestamp + " cannot follow " + last
                         + " in the run (" + after + ", " + upTo + "] of " + origin);
@@ -132,8 +135,8 @@ public record Run(
 
     /** Whether a value among the entries has a time to live. */
     public boolean hasLeases() {
-        for (Entry entry : entries) {
-            if (entry.expires()) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).expires()) {
                 return true;
             }
         }

@@ -368,7 +368,8 @@ public final class OpenTopic {
             events.changed(updates);
             return;
         }
-        for (Update update : updates) {
+        for (int i = 0; i < updates.size(); i++) {
+            Update update = updates.get(i);
             Entry entry = update.entry();
             if (entry != null && entry.isTombstone() && replica.holds(entry)) {
                 tombstones.buried(entry);

@@ -23,7 +23,7 @@ final class PushFormat {
 
     static Push read(FieldReader in) {
         String topic = null;
-        List<Run> runs = new ArrayList<>();
+        List<Run> runs = new ArrayList<>(1);
         int hops = 0;
         for (int tag = in.tag(); tag != Tags.END; tag = in.tag()) {
             switch (tag) {
