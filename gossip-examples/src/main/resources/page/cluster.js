@@ -186,7 +186,11 @@ export class Cluster {
   replay(write, links) {
     const counts = new Map(links.map(link => [`${link.from}\n${link.to}`, link.pushes]));
     const [before = counts] = this.counts;
-    this.counts = [...this.counts, counts].slice(-2);
+    // After a change of size the same frame is drawn again, which must not displace the frame before it.
+    if (links !== this.countedLinks) {
+      this.counts = [...this.counts, counts].slice(-2);
+      this.countedLinks = links;
+    }
     if (!write) {
       return;
     }
@@ -197,7 +201,7 @@ export class Cluster {
     this.slower = took > 0 && took < VISIBLE_MILLIS ? VISIBLE_MILLIS / took : 1;
     for (const [name, millis] of Object.entries(write.arrivals)) {
       if (!seen.has(name) && !calm.matches) {
-        this.move(carrierOf(name, write.arrivals, counts, this.base), name, write.arrivals);
+        this.move(carrierOf(name, write, counts, this.base), name, write.arrivals);
         this.boxes.get(name)?.button.animate(
           [{ outlineColor: 'var(--accent)', outlineOffset: '0' }, { outlineColor: 'transparent', outlineOffset: '1rem' }],
           { duration: 700, delay: this.slower === 1 ? 0 : millis * this.slower });
@@ -222,11 +226,14 @@ export class Cluster {
   }
 }
 
-/** The node that pushed to this one since then, and had the write before it: the first of them, if there are several. */
-function carrierOf(name, arrivals, counts, before) {
+/**
+ * Returns the first of the nodes that had the write before the named node and have pushed to it since the earlier counts.
+ * A connection that is missing from the earlier counts was opened since, so all of its pushes count.
+ */
+export function carrierOf(name, { writer, arrivals }, counts, before) {
   return Object.keys(arrivals)
-    .filter(from => arrivals[from] < arrivals[name])
-    .filter(from => counts.get(`${from}\n${name}`) > (before.get(`${from}\n${name}`) ?? Infinity))
+    .filter(from => name !== writer && (from === writer || arrivals[from] < arrivals[name]))
+    .filter(from => counts.get(`${from}\n${name}`) > (before.get(`${from}\n${name}`) ?? 0))
     .sort((one, other) => arrivals[one] - arrivals[other])[0];
 }
 

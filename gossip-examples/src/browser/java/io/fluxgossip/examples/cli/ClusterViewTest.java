@@ -169,6 +169,19 @@ class ClusterViewTest extends BrowserTest {
     }
 
     @Test
+    void aPushIsDrawnAlsoOverANewConnectionAndIfTheReceiverReportsItFirst() {
+        Object carriers = page.evaluate("""
+                async () => {
+                  const { carrierOf } = await import('./cluster.js');
+                  const write = { writer: 'a', arrivals: { a: 0, old: 0, fresh: 2, asked: 3 } };
+                  const before = new Map([['a\\nold', 1], ['a\\nasked', 1]]);
+                  const now = new Map([['a\\nold', 2], ['a\\nasked', 1], ['a\\nfresh', 1]]);
+                  return ['a', 'old', 'fresh', 'asked'].map(name => carrierOf(name, write, now, before) ?? 'none');
+                }""");
+        assertThat(carriers).isEqualTo(List.of("none", "a", "a", "none"));
+    }
+
+    @Test
     void pushAndExchangeRunOnOneClock() {
         click("race", "race");
         page.waitForFunction("() => [...document.querySelectorAll('#lanes li')]"

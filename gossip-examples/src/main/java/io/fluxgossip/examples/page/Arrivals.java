@@ -117,6 +117,10 @@ final class Arrivals {
                     new TreeSet<>(nodesUp.get()),
                     new LinkedHashMap<>());
             write.arrivals().put(seen.node(), 0.0);
+            // The writer held the write first, even if its subscriber is the last to get a processor.
+            if (write.expected().contains(write.writer())) {
+                write.arrivals().put(write.writer(), 0.0);
+            }
             track.writes.put(version, write);
             track.forgetOld();
         }
