@@ -14,7 +14,6 @@ import io.fluxgossip.protocol.exchange.DigestComparison;
 import io.fluxgossip.protocol.exchange.ExchangeAnswers;
 import io.fluxgossip.protocol.exchange.ExchangeSender;
 import io.fluxgossip.protocol.exchange.FetchSources;
-import io.fluxgossip.protocol.exchange.GracefulLeave;
 import io.fluxgossip.protocol.exchange.LackingWrites;
 import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.Receiver;
@@ -67,7 +66,6 @@ final class CoreParts {
     final ExchangeAnswers answers;
     final Receiver receiver;
     final AgreementTracker agreement;
-    final GracefulLeave leave;
     final LinkEvents linkEvents;
     final LocalWrites writes;
     private final Rounds rounds;
@@ -115,7 +113,6 @@ final class CoreParts {
                 context, topics, membership, links, pushScheduler, targets, urgent, rounds, agreement, receiptExchange);
         linkEvents = new LinkEvents(
                 context, topics, membership, links, pushScheduler, exchanges, rounds, stateFetcher, sketches, repairs);
-        leave = new GracefulLeave(membership, links, urgent);
         TopicConfig builtIn = TopicConfig.of(OpenTopic.MODES).withLimits(MODES);
         OpenTopic switched = add(builtIn, Replica.empty(builtIn, config.self()));
         modes = new Modes(context, topics, pushScheduler, rounds, runs, writes, switched);

@@ -416,12 +416,20 @@ public final class GossipCore {
 
     /** Begins to leave: peers are sent all that they lack, and this node fetches nothing large any more. */
     public List<Effect> handOver(long now) {
-        return end.process(now, () -> parts.leave.begin());
+        return end.process(now, this::beginToLeave);
+    }
+
+    private void beginToLeave() {
+        parts.membership.beginToLeave();
+        parts.links.up().forEach(parts.urgent::syncAll);
     }
 
     /** Informs the members that this node has left. The entries that they lack are still sent. */
     public List<Effect> leave(long now) {
-        return end.process(now, () -> parts.leave.goodbye());
+        return end.process(now, () -> {
+            beginToLeave();
+            parts.membership.leave();
+        });
     }
 
     /** Creates an exchange without topics, by which a peer receives the state of this member at once. */

@@ -2,7 +2,6 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.rsocket.encryption.Encryption;
-import io.fluxgossip.rsocket.encryption.Encryptions;
 import io.fluxgossip.transport.Transport;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
@@ -34,7 +33,7 @@ final class RSocketTransport implements Transport {
     private Mono<Encryption> encryption(Host host) {
         return Mono.defer(() -> {
             NettyVersions.check();
-            return Encryptions.start(spec.tls(), spec.bounds(), host);
+            return Encryption.start(spec.tls(), spec.bounds(), host);
         });
     }
 
