@@ -161,7 +161,7 @@ public final class ChangeFeed<K extends Comparable<K>, V> {
      */
     public <U> void changed(List<U> updates, Function<U, K> key, Previous<U, V> previous) {
         VarHandle.fullFence();
-        if (!beginners.isEmpty()) {
+        if (allBeginners.get() > 0) {
             for (StartingState<K, V> beginner : beginners) {
                 updates.forEach(update -> beginner.replaced(key.apply(update), previous.of(update)));
             }
