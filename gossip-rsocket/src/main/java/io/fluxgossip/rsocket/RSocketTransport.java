@@ -2,6 +2,8 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.rsocket.encryption.Encryption;
+import io.fluxgossip.rsocket.encryption.PlainSockets;
+import io.fluxgossip.rsocket.encryption.TlsSockets;
 import io.fluxgossip.transport.Transport;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
@@ -33,7 +35,9 @@ final class RSocketTransport implements Transport {
     private Mono<Encryption> encryption(Host host) {
         return Mono.defer(() -> {
             NettyVersions.check();
-            return Encryption.start(spec.tls(), spec.bounds(), host);
+            return spec.tls()
+                    .map(tls -> TlsSockets.start(tls, spec.bounds(), host))
+                    .orElseGet(() -> Mono.just(new PlainSockets()));
         });
     }
 

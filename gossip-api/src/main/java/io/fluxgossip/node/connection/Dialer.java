@@ -1,6 +1,8 @@
 package io.fluxgossip.node.connection;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.transport.Transport;
@@ -11,23 +13,30 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /** Opens connections. Callers that need the same address at the same time share one attempt. */
 public final class Dialer {
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     private static final int MAX_REMEMBERED_ADDRESSES = 4_096;
 
     private final Transport.Listener listener;
-    private final UnreachedLog log;
+    private final NodeId self;
     private final Map<Address, Mono<Transport.Connection>> underWay = new ConcurrentHashMap<>();
     private final Set<Address> open = ConcurrentHashMap.newKeySet();
+
+    /** Addresses whose failure has been logged. If there are too many, all are removed, and may be logged again. */
+    private final Set<Address> unreached = ConcurrentHashMap.newKeySet();
 
     /** The nodes that answered last, by address as it was dialled; of too many, those that were met last. */
     private final Map<String, NodeId> met = Collections.synchronizedMap(new RecentMap<>(MAX_REMEMBERED_ADDRESSES));
 
     public Dialer(Transport.Listener listener, NodeId self) {
         this.listener = listener;
-        this.log = new UnreachedLog(self);
+        this.self = self;
     }
 
     /** The address at which this node listens. */
@@ -55,9 +64,14 @@ public final class Dialer {
         return Mono.defer(() -> underWay.computeIfAbsent(address, this::dial));
     }
 
-    /** An address that matters was not reached. */
+    /** Logs that an address cannot be reached, once until it is reached again. */
     public void failed(Address address, Throwable failure) {
-        log.failed(address, failure);
+        if (unreached.size() >= MAX_REMEMBERED_ADDRESSES) {
+            unreached.clear();
+        }
+        if (unreached.add(address)) {
+            LOG.warn("{} cannot connect to {}, retrying: {}", self, address, GossipException.reasonOf(failure));
+        }
     }
 
     private Mono<Transport.Connection> dial(Address address) {
@@ -70,7 +84,9 @@ public final class Dialer {
     private void opened(Address address, Transport.Connection connection) {
         open.add(address);
         met.put(address.toString(), connection.peer().node());
-        log.reached(address);
+        if (unreached.remove(address)) {
+            LOG.info("{} reaches {} now", self, address);
+        }
         connection
                 .onClose()
                 .onErrorComplete()

@@ -2,9 +2,6 @@ package io.fluxgossip.rsocket.encryption;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.rsocket.bounds.Bounds;
-import io.fluxgossip.rsocket.tls.Tls;
-import io.fluxgossip.transport.Transport;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -16,11 +13,6 @@ import reactor.netty.tcp.TcpClient;
 
 /** How the connections of a node are encrypted: not at all, or with TLS. */
 public interface Encryption extends Disposable {
-
-    /** Emits the encryption for the settings of a node when sockets can be opened with it. */
-    static Mono<Encryption> start(Optional<Tls> tls, Bounds bounds, Transport.Host host) {
-        return tls.map(how -> TlsSockets.start(how, bounds, host)).orElseGet(() -> Mono.just(new PlainSockets()));
-    }
 
     /** Dials, and shakes hands. */
     Mono<Connection> connect(TcpClient client);

@@ -12,7 +12,7 @@ import reactor.netty.Connection;
 import reactor.netty.tcp.TcpClient;
 
 /** Connections without TLS. A peer that uses TLS is detected and refused with a reason. */
-final class PlainSockets implements Encryption {
+public final class PlainSockets implements Encryption {
 
     @Override
     public Mono<Connection> connect(TcpClient client) {

@@ -32,7 +32,7 @@ import reactor.netty.tcp.SslProvider;
 import reactor.netty.tcp.TcpClient;
 
 /** Connections with TLS, which use the newest credentials for each handshake. */
-final class TlsSockets implements Encryption {
+public final class TlsSockets implements Encryption {
 
     private static final AttributeKey<ActiveCredentials> KEYS = AttributeKey.valueOf(TlsSockets.class, "keys");
 
@@ -53,7 +53,8 @@ final class TlsSockets implements Encryption {
         this.rotation = new Rotation(tls, host);
     }
 
-    static Mono<Encryption> start(Tls tls, Bounds bounds, Transport.Host host) {
+    /** Emits the encryption when the credentials have been read. */
+    public static Mono<Encryption> start(Tls tls, Bounds bounds, Transport.Host host) {
         return Mono.defer(() -> {
             TlsSockets sockets = new TlsSockets(tls, bounds, host);
             return sockets.rotation.start().<Encryption>thenReturn(sockets);
