@@ -16,8 +16,8 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Threads that run code of the application, which may block. As many threads as processors are used while tasks are
- * short; further ones are started when tasks wait and the others do not return. Submitting a task never blocks, so
- * event loops can do it. A thread ends after a minute without work.
+ * short; while tasks wait and the threads do not return, their number grows by half every 10 ms. Submitting a task
+ * never blocks, so event loops can do it. A thread ends after a minute without work.
  */
 public final class UserThreads implements Executor {
 
@@ -25,7 +25,13 @@ public final class UserThreads implements Executor {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MIN_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
+    /** Largest number of threads that one check starts, since it runs on a shared timer thread. */
+    private static final int MAX_GROWTH = 64;
+
     private final String name;
+
+    /** Runs a check after {@value #CHECK_MILLIS} ms. */
+    private final Executor later;
 
     /** A new thread would inherit the loader of the shared thread that starts it, which may be outdated. */
     private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
@@ -45,13 +51,15 @@ public final class UserThreads implements Executor {
     /** The number of tasks that had begun at the previous check. */
     private long begunBefore;
 
-    private UserThreads(String name) {
+    UserThreads(String name, Executor later) {
         this.name = name;
+        this.later = later;
     }
 
     /** A scheduler without delays; its threads are named after it. */
     public static Scheduler scheduler(String name) {
-        return Schedulers.fromExecutor(new UserThreads(name));
+        return Schedulers.fromExecutor(new UserThreads(
+                name, check -> Schedulers.parallel().schedule(check, CHECK_MILLIS, TimeUnit.MILLISECONDS)));
     }
 
     /** Whether the calling thread is one of these, of whichever node. */
@@ -131,12 +139,8 @@ public final class UserThreads implements Executor {
     /** Checks every {@value #CHECK_MILLIS} ms, while tasks wait, whether the threads are blocked. */
     private void watch() {
         if (!tasks.isEmpty() && watched.compareAndSet(false, true)) {
-            checkLater();
+            later.execute(this::check);
         }
-    }
-
-    private void checkLater() {
-        Schedulers.parallel().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void check() {
@@ -148,11 +152,12 @@ public final class UserThreads implements Executor {
         long now = begun.sum();
         int all = threads.get();
         if (now - begunBefore < all) {
-            for (int i = 0; i < MIN_THREADS; i++) {
-                addThread(all + MIN_THREADS);
+            int growth = Math.min(MAX_GROWTH, Math.max(MIN_THREADS, all / 2));
+            for (int i = 0; i < growth && !tasks.isEmpty(); i++) {
+                addThread(all + growth);
             }
         }
         begunBefore = now;
-        checkLater();
+        later.execute(this::check);
     }
 }
