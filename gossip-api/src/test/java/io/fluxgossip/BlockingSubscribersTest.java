@@ -2,9 +2,12 @@ package io.fluxgossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.Version;
 import io.fluxgossip.node.loop.UserThreads;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +82,28 @@ class BlockingSubscribersTest {
         }
         await(written);
         two.dispose();
+    }
+
+    @Test
+    void theWaitForAThreadDoesNotCountTowardsTheTimeLimitOfAnAcknowledgement() {
+        Scheduler one = Schedulers.newBoundedElastic(1, 1_000, "one");
+        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        GossipNode node = NodeSpec.of("test", "n")
+                .delivery(one)
+                .timers(time)
+                .start(new NoNetwork())
+                .blockOptional(LIMIT)
+                .orElseThrow();
+        Topic<String, String> topic = node.topic(TestNodes.SPEC);
+        topic.ready().block(LIMIT);
+        Version version = topic.put("k", "v").blockOptional(LIMIT).orElseThrow();
+        one.schedule(() -> await(end));
+        CompletableFuture<Held> held =
+                topic.whenHeldBy(version, Ack.all(), Duration.ofSeconds(1)).toFuture();
+        time.advanceTimeBy(Duration.ofSeconds(2));
+        end.countDown();
+        assertThat(held).succeedsWithin(LIMIT).extracting(Held::by).isEqualTo(Set.of("n"));
+        one.dispose();
     }
 
     /** BlockHound would tell: a lock of the pool is enough, when many threads bring tasks at once. */

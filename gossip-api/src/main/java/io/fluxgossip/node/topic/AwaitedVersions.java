@@ -38,14 +38,16 @@ public final class AwaitedVersions {
         this.core = core;
     }
 
-    /** Emits whether the write itself has arrived. If not, it was superseded, and its successor may be missing. */
+    /**
+     * Emits within the loop whether the write itself has arrived. If not, it was superseded, and its successor may be
+     * missing.
+     */
     Mono<Boolean> await(String topic, Replica replica, Version version) {
         History history = new History(topic, replica, version.origin());
-        return Mono.<Boolean>create(sink -> {
-                    sink.onCancel(() -> loop.run(() -> forget(history, version, sink)));
-                    loop.run(() -> add(history, version, sink));
-                })
-                .publishOn(loop.delivery());
+        return Mono.create(sink -> {
+            sink.onCancel(() -> loop.run(() -> forget(history, version, sink)));
+            loop.run(() -> add(history, version, sink));
+        });
     }
 
     private void add(History history, Version version, MonoSink<Boolean> sink) {

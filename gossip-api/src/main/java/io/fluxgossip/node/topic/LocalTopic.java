@@ -306,12 +306,12 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Version> await(Version version) {
-        return untilClosed(receipts.await(replica, version));
+        return untilClosed(receipts.await(replica, version).publishOn(loop.delivery()));
     }
 
     @Override
     public Mono<Held> whenHeldBy(Version version, Ack wanted, Duration within) {
-        return untilClosed(receipts.whenHeldBy(version, wanted, within, await(version)));
+        return untilClosed(receipts.whenHeldBy(version, wanted, within, receipts.await(replica, version)));
     }
 
     @Override

@@ -45,7 +45,7 @@ public record WriteReceipts(
     /** Time after which a member counts as not answering. */
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
-    /** See {@link Topic#await}. */
+    /** See {@link Topic#await}. May emit within the loop, so that no time limit includes the wait for a thread. */
     Mono<Version> await(Replica replica, Version version) {
         return awaited.await(topic, replica, version)
                 .flatMap(hasArrived -> hasArrived ? Mono.empty() : whenSuccessorIsHeld(replica, version))
@@ -74,7 +74,7 @@ public record WriteReceipts(
     /**
      * See {@link Topic#whenHeldBy}.
      *
-     * @param here completes when this node has the write
+     * @param here emits when this node has the write, or fails when it is closed; both may happen within the loop
      */
     Mono<Held> whenHeldBy(Version version, Ack wanted, Duration longest, Mono<Version> here) {
         Duration within = Durations.bounded(longest);
@@ -98,7 +98,8 @@ public record WriteReceipts(
         if (!condition.concernsAnybody(counted.size())) {
             return Mono.error(heldByNobody(notAsked(version, failed(condition), 0), condition));
         }
-        return here.timeout(within.minusMillis(loop.now() - sinceMillis), loop.timers())
+        return here.onErrorResume(closed -> Mono.<Version>error(closed).subscribeOn(loop.delivery()))
+                .timeout(within.minusMillis(loop.now() - sinceMillis), loop.timers())
                 .flatMap(own -> acknowledgements
                         .seek(
                                 topic,
