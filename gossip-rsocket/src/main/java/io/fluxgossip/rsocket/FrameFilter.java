@@ -170,8 +170,11 @@ final class FrameFilter extends ChannelInboundHandlerAdapter {
             int keepAlive = frame.getInt(content + Integer.BYTES);
             boolean again = isSetUp || peer.isOutbound();
             isSetUp = true;
-            return again || head.flags() != 0 || keepAlive < MIN_KEEP_ALIVE_MILLIS
-                    ? "a setup that is not expected"
+            if (again || head.flags() != 0) {
+                return "a second setup, or one with metadata, a lease or a resume token";
+            }
+            return keepAlive < MIN_KEEP_ALIVE_MILLIS
+                    ? "the keep-alive interval must be at least " + MIN_KEEP_ALIVE_MILLIS + " ms, was " + keepAlive
                     : null;
         }
         return null;

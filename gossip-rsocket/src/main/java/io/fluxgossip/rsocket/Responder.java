@@ -129,6 +129,6 @@ final class Responder implements RSocket {
         if (frame instanceof Frame.Unknown unknown) {
             return "a message of kind " + unknown.fieldNumber() + " is unknown to this version";
         }
-        return "a " + frame.getClass().getSimpleName() + " is not expected there";
+        return "this kind of message does not belong in this interaction; docs/wire.md lists them";
     }
 }

@@ -33,6 +33,10 @@ final class TlsErrorText {
         if (text.startsWith("Empty client certificate chain")) {
             return "the peer has sent no certificate";
         }
+        // A JDK that gives up a handshake sends an alert of 2 bytes, unencrypted if it has no keys yet.
+        if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")) {
+            return "the peer gave up the handshake, perhaps after its connectTimeout; its log says why";
+        }
         if (text.startsWith(ALERT)) {
             return "the peer refuses the certificate or the TLS version of this node; its log says why (alert "
                     + text.substring(ALERT.length()) + ")";
