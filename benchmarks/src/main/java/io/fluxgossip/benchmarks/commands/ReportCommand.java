@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "report",
         description =
                 "Run processes, edge and journal, measure traffic and memory, and write the tables of the benchmark"
-                        + " page. Takes two hours, or half an hour with --quick.",
+                        + " page. Takes 90 minutes, an hour with --turns 3, or half an hour with --quick.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
 
