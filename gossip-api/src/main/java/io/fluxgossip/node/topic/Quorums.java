@@ -128,8 +128,7 @@ public final class Quorums {
 
     /** Completes after the minimum time between two inquiries. A stream subscribes to it when it starts an inquiry. */
     Mono<Void> pauseBetweenInquiries() {
-        return Mono.create(
-                sink -> sink.onCancel(loop.schedule(sink::success, Inquiry.pauseMillis(members.presentCount()))));
+        return Mono.create(sink -> sink.onCancel(loop.schedule(sink::success, shared.pauseOfStreamMillis())));
     }
 
     /** Returns a test whether any member that is failed at the time of this call is up again. */

@@ -76,6 +76,9 @@ public final class SharedInquiries {
     /** The round that has started last, while the pause after its start lasts; otherwise null. */
     private @Nullable Round currentRound;
 
+    /** Number of members for which a collector has answered at the last attempt. */
+    private volatile int collectedCount;
+
     /** A request for a collection. Its sender repeats it until it has the answer, possibly over another route. */
     private static final class Request {
         private Effect.Asked message;
@@ -120,11 +123,21 @@ public final class SharedInquiries {
      * node has to ask by itself. Any thread may subscribe, and it emits within the loop or on a timer.
      */
     Mono<Map<NodeId, Receipt>> collect() {
-        return Mono.create(sink -> {
-            Disposable.Composite resources = Disposables.composite();
-            sink.onDispose(resources);
-            loop.run(() -> askCollector(sink, resources));
-        });
+        return Mono.<Map<NodeId, Receipt>>create(sink -> {
+                    Disposable.Composite resources = Disposables.composite();
+                    sink.onDispose(resources);
+                    loop.run(() -> askCollector(sink, resources));
+                })
+                .doOnNext(receipts -> collectedCount = receipts.size());
+    }
+
+    /**
+     * Returns the minimum time between two inquiries of a stream. Only the members that this node asks itself count:
+     * the rounds of a collector have their own pause, and a stream that added to it would miss every other round.
+     * Safe from any thread.
+     */
+    long pauseOfStreamMillis() {
+        return Inquiry.pauseMillis(members.presentCount() - collectedCount);
     }
 
     private void askCollector(MonoSink<Map<NodeId, Receipt>> sink, Disposable.Composite resources) {
