@@ -65,7 +65,8 @@ public record PendingWrite(
     public Entry entryAfter(@Nullable Entry replaced, long timestamp, NodeId origin, int seenMillis, long nowMillis) {
         Lease remaining =
                 keepsLease && replaced != null ? replaced.toldAt(nowMillis).lease() : lease;
-        return new Entry(key, value, timestamp, origin, remaining, seenMillis).heldAt(nowMillis);
+        Bytes sharedKey = replaced == null ? key : replaced.key(); // compared by identity from here on
+        return new Entry(sharedKey, value, timestamp, origin, remaining, seenMillis).heldAt(nowMillis);
     }
 
     public static PendingWrite thatFreesRoom(Bytes key, Bytes value) {

@@ -23,12 +23,16 @@ abstract class InternCache<T> {
     private static final long FIBONACCI = 0x9E3779B97F4A7C15L;
 
     private final @Nullable Object[] values;
+    /** The hash of each slot's encoding, so that a miss does not load the values, which are rarely in a CPU cache. */
+    private final int[] hashes;
+
     private final int shift;
 
     /** @param bits the binary logarithm of the number of slots */
     InternCache(int bits) {
         values = new @Nullable Object[1 << bits];
-        shift = Long.SIZE - bits;
+        hashes = new int[1 << bits];
+        shift = Integer.SIZE - bits;
     }
 
     /** Consumes the next {@code length} bytes, and creates their value; returns null if they are invalid. */
@@ -44,30 +48,30 @@ abstract class InternCache<T> {
         if (length > MAX_CACHED_BYTES) {
             return decode(in, length);
         }
-        int slot = slotOf(in, length);
-        T first = (T) values[slot];
-        if (first != null && matches(first, in, length)) {
-            in.position(in.position() + length);
-            return first;
-        }
-        T second = (T) values[slot ^ 1];
-        if (second != null && matches(second, in, length)) {
-            in.position(in.position() + length);
-            return second;
+        int hash = hashOf(in, length);
+        int slot = hash >>> shift;
+        for (int way = 0; way < 2; way++) {
+            T cached = hashes[slot ^ way] == hash ? (T) values[slot ^ way] : null;
+            if (cached != null && matches(cached, in, length)) {
+                in.position(in.position() + length);
+                return cached;
+            }
         }
         T value = decode(in, length);
-        if (first != null) {
-            values[slot ^ 1] = first;
+        if (values[slot] != null) {
+            values[slot ^ 1] = values[slot];
+            hashes[slot ^ 1] = hashes[slot];
         }
         values[slot] = value;
+        hashes[slot] = hash;
         return value;
     }
 
     /**
-     * Returns the first slot for the next {@code length} bytes, by Fibonacci hashing (Knuth, <i>The Art of Computer
+     * Returns the hash of the next {@code length} bytes, by Fibonacci hashing (Knuth, <i>The Art of Computer
      * Programming</i>, volume 3, section 6.4) of eight bytes at a time.
      */
-    private int slotOf(ByteBuffer in, int length) {
+    private static int hashOf(ByteBuffer in, int length) {
         int end = in.position() + length;
         long hash = length;
         int index = in.position();
@@ -77,7 +81,7 @@ abstract class InternCache<T> {
         for (; index < end; index++) {
             hash = (hash ^ in.get(index)) * FIBONACCI;
         }
-        return (int) (hash >>> shift);
+        return (int) (hash >>> Integer.SIZE);
     }
 
     /** Consumes the next {@code length} bytes, which must exist, and returns a copy of them. */
