@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class ThreadGrowthTest {
 
     private static final int BLOCKING = 300;
-    private static final int MAX_CHECKS = 15;
+    private static final int MAX_CHECKS = 10;
     private static final int PROCESSORS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
