@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.ConsoleMessage;
 import com.microsoft.playwright.Page;
@@ -19,8 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,22 +47,33 @@ abstract class BrowserTest {
     /** Time limit for the page to show the result of an action. */
     private static final Duration ANSWER = Duration.ofSeconds(20);
 
+    // The tests of a class share the browser, whose start takes seconds. Each test has contexts of its own.
+    private static Playwright playwright;
+    private static Browser browser;
+
     final Fleet fleet = new Fleet(UnaryOperator.identity());
-    private final Playwright playwright = Playwright.create(
-            new Playwright.CreateOptions().setEnv(java.util.Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-    final Browser browser = playwright
-            .chromium()
-            .launch(new BrowserType.LaunchOptions()
-                    .setExecutablePath(BROWSER)
-                    .setArgs(List.of("--disable-background-networking", "--disable-quic")));
     final List<String> browserErrors = new ArrayList<>();
 
     PageServer server;
     Page page;
 
     @BeforeAll
-    static void needsABrowser() {
+    static void startBrowser() {
         assumeTrue(Files.isExecutable(BROWSER), "there is no " + BROWSER + "; -Dgossip.browser names another browser");
+        playwright = Playwright.create(
+                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        browser = playwright
+                .chromium()
+                .launch(new BrowserType.LaunchOptions()
+                        .setExecutablePath(BROWSER)
+                        .setArgs(List.of("--disable-background-networking", "--disable-quic")));
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (playwright != null) {
+            playwright.close();
+        }
     }
 
     @BeforeEach
@@ -97,7 +111,7 @@ abstract class BrowserTest {
 
     @AfterEach
     void close() {
-        playwright.close();
+        browser.contexts().forEach(BrowserContext::close);
         server.close();
         fleet.close();
         assertThat(browserErrors).isEmpty();
