@@ -39,6 +39,7 @@ final class FrameConnection implements Transport.Connection, Wire.Pipe {
     private final Map<Integer, Upload> uploads = new HashMap<>();
     private Wire.@Nullable Pipe pipeToPeer;
     private int streams;
+    private boolean isWelcomed;
     private boolean isClosed;
 
     FrameConnection(FrameTransport transport, @Nullable MonoSink<Transport.Connection> dialling) {
@@ -135,7 +136,7 @@ final class FrameConnection implements Transport.Connection, Wire.Pipe {
         if (!isClosed) {
             isClosed = true;
             transport.closed(this);
-            if (dialling != null) {
+            if (dialling != null && !isWelcomed) {
                 dialling.error(new ConnectException("nobody answers"));
             }
             closed.tryEmitEmpty();
@@ -194,6 +195,7 @@ final class FrameConnection implements Transport.Connection, Wire.Pipe {
         MonoSink<Transport.Connection> waiting = Objects.requireNonNull(dialling, "only who dials is welcomed");
         if (reply instanceof Frame.Welcome welcome
                 && transport.refusalOf(welcome.hello()).isEmpty()) {
+            isWelcomed = true;
             handshake.done(welcome.hello(), this, transport.host());
             waiting.success(this);
         } else {

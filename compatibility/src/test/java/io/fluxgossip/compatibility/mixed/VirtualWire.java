@@ -81,6 +81,13 @@ final class VirtualWire implements Wire {
         breakSoon();
     }
 
+    /** Closes all connections, as a restart of a proxy does. */
+    void closeConnections() {
+        List<Direction> all = List.copyOf(directions);
+        directions.clear();
+        all.forEach(Direction::end);
+    }
+
     List<Throwable> failures() {
         return failures;
     }

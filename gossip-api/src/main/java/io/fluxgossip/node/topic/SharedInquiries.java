@@ -15,6 +15,7 @@ import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.store.Replica;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -162,7 +163,7 @@ public final class SharedInquiries {
             }
         });
         waiter.setMembers(List.of(collector));
-        Disposable timeout = loop.schedule(giveUp, pauseMillis() + 3 * patienceMillis());
+        Disposable timeout = loop.schedule(giveUp, 3 * (pauseMillis() + patienceMillis()));
         Disposable departure =
                 members.revisions().filter(revision -> !isAvailable(collector)).subscribe(revision -> giveUp.run());
         Disposable all = Disposables.composite(timeout, departure, () -> loop.run(waiter::close));
@@ -280,20 +281,32 @@ public final class SharedInquiries {
         loop.submitInput(now -> isOpen() ? core.answerCollection(now, asked, receipts) : List.of());
     }
 
-    /** One inquiry with all members that are alive. It ends when all have answered, or when the rest is late. */
+    /** One inquiry with all members that are alive. It ends when all have answered, or no further one does. */
     private final class Round {
         private final Fingerprint state = replica.fingerprint();
         private final Inquiries.Waiter waiter =
                 inquiries.create(topic, Inquiry.MEMBER_HOLDS_OURS, results -> finishIfSettled());
         private Disposable timeout = Disposables.disposed();
+        private int heldAtLastCheck = -1;
         private boolean isFinished;
 
         void start() {
-            timeout = loop.schedule(() -> loop.submit(this::finish), patienceMillis());
+            finishIfStalled();
             waiter.setMembers(members.present().stream()
                     .filter(member -> member.state() == MemberStatus.ALIVE)
                     .map(Member::id)
                     .toList());
+        }
+
+        /** A round that is slow but advances goes on: all requesters asking by themselves would be slower still. */
+        private void finishIfStalled() {
+            int held = Collections.frequency(waiter.receipts().values(), Receipt.HELD);
+            if (held <= heldAtLastCheck) {
+                finish();
+            } else if (!isFinished) {
+                heldAtLastCheck = held;
+                timeout = loop.schedule(() -> loop.submit(this::finishIfStalled), patienceMillis());
+            }
         }
 
         private void finishIfSettled() {

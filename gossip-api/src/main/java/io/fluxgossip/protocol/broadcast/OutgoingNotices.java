@@ -70,6 +70,14 @@ final class OutgoingNotices {
 
     /** Removes and returns the next message for a connection; null if there is none. */
     Message.@Nullable Notice next(PeerLink link) {
+        Message.Notice next = select(link);
+        if (next instanceof Message.ReceiptRequest request && request.target() == null) {
+            link.pushes().onQuestionSent(context.nowMillis());
+        }
+        return next;
+    }
+
+    private Message.@Nullable Notice select(PeerLink link) {
         PushQueue queue = link.pushes();
         Message.Notice urgent = queue.pollUrgent();
         if (urgent != null) {

@@ -378,6 +378,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return temporary.size() < context.config().maxLinks();
     }
 
+    /** Returns whether connections wait for room, so that a further one would delay those after it. */
+    public boolean isCongested() {
+        return !phases.in(Phase.WAITING).isEmpty();
+    }
+
     /** At the end of an input: opens waiting connections as far as there is room, and starts the timers. */
     public void settle() {
         initialSync.armIfNeeded(kept.isEmpty());
@@ -398,8 +403,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /** Closes a temporary connection on which nothing is pending; returns false if there is none. */
     private boolean closeLeastRecentlyUsed() {
         for (PeerLink link : temporary) {
-            boolean awaitsFeedback = link.pushes().feedbackUntilMillis() > context.nowMillis();
-            if (link.isUp() && link.isQuiet() && !awaitsFeedback) {
+            if (link.isUp() && link.isQuiet() && !link.pushes().awaitsReply(context.nowMillis())) {
                 close(link);
                 return true;
             }

@@ -29,6 +29,9 @@ public final class PushQueue {
     /** Largest number of repeated watermarks that are counted. Beyond it the counts begin again. */
     private static final int MAX_UNMOVED = 10_000;
 
+    /** Longest time for which an unanswered receipt request keeps a temporary connection from making room. */
+    private static final long ANSWER_MILLIS = 1_000;
+
     private final Map<String, SendCursors> backlogs = new SparseMap<>();
 
     /** Topics whose backlog may be sent, the next one first. Others wait for the end of their window. */
@@ -54,6 +57,11 @@ public final class PushQueue {
     private long sentMillis;
     private long pushedMillis;
     private long feedbackUntilMillis;
+
+    /** Number of receipt requests without an answer, and the time until which the answers are expected. */
+    private int openQuestions;
+
+    private long answersUntilMillis;
 
     private record Unmoved(long watermark, int times) {}
 
@@ -264,9 +272,19 @@ public final class PushQueue {
         return pushedMillis;
     }
 
-    /** Returns the time until which the peer may still report that it knew the last rumor. */
-    long feedbackUntilMillis() {
-        return feedbackUntilMillis;
+    /** Returns whether the peer may still send the answer to a receipt request, or feedback on the last rumor. */
+    boolean awaitsReply(long nowMillis) {
+        return feedbackUntilMillis > nowMillis || (openQuestions > 0 && answersUntilMillis > nowMillis);
+    }
+
+    /** Records that the peer has been sent a receipt request which it answers itself. */
+    public void onQuestionSent(long nowMillis) {
+        openQuestions = answersUntilMillis > nowMillis ? openQuestions + 1 : 1;
+        answersUntilMillis = nowMillis + ANSWER_MILLIS;
+    }
+
+    public void onQuestionAnswered() {
+        openQuestions = Math.max(0, openQuestions - 1);
     }
 
     public void awaitFeedbackUntil(long millis) {

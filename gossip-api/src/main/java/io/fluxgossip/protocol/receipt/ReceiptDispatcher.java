@@ -55,7 +55,7 @@ public final class ReceiptDispatcher {
     public void receive(NodeId peer, Message.ReceiptAnswer answer) {
         requester.onAnswer(peer, answer);
         inquiries.onAnswer(peer, answer);
-        router.forwardAnswer(peer, answer);
+        router.onAnswer(peer, answer);
     }
 
     /** Called when the connection to a peer has closed, which ends the requests that were sent over it. */

@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
+import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
@@ -29,6 +30,10 @@ import java.util.TreeMap;
  * requester --- request 7, target M ---&gt; relay --- request 31 ---&gt; member M
  * requester &lt;-- answer 7, relayed ------ relay &lt;-- answer 31 ----- member M
  * </pre>
+ *
+ * <p>Relays need stable connections. If all nodes ask all members at once, each connection that a relay opens replaces
+ * one on which answers are due, and no answer arrives. So a node whose connections are congested asks directly, and
+ * opens none for others.
  */
 public final class ReceiptRouter {
 
@@ -84,7 +89,7 @@ public final class ReceiptRouter {
      */
     private boolean isDirect(NodeId member, int attempt) {
         boolean mayDial = peers.size() <= context.config().maxLinks() && links.find(member) == null;
-        boolean prefersDirect = links.isConnected(member) || mayDial;
+        boolean prefersDirect = links.isConnected(member) || mayDial || links.isCongested();
         boolean triesOtherRoute = (attempt + 1) % ATTEMPTS_PER_CYCLE == 0;
         return prefersDirect != triesOtherRoute;
     }
@@ -117,9 +122,13 @@ public final class ReceiptRouter {
         nonForwardingPeers.add(peer);
     }
 
-    /** Forwards a peer's request to its target, if that is a member and both may read the topic; drops it otherwise. */
+    /** Forwards a request if its target is a member, there is room, and both may read the topic; drops it otherwise. */
     void forwardRequest(NodeId requester, NodeId target, ReceiptRequest request) {
-        if (peers.contains(target) && mayRead(requester, request.topic()) && mayRead(target, request.topic())) {
+        boolean hasRoom = links.find(target) != null || !links.isCongested();
+        if (hasRoom
+                && peers.contains(target)
+                && mayRead(requester, request.topic())
+                && mayRead(target, request.topic())) {
             long number = nextNumber();
             forwarded.put(number, new ForwardedRequest(requester, request.number(), target));
             outbox.send(target, request.routed(number, null));
@@ -132,9 +141,14 @@ public final class ReceiptRouter {
 
     /**
      * Passes an answer on to the requester if it belongs to a request that this node has forwarded. The request is
-     * remembered until the answer is {@link Receipt#HELD}, since further answers follow until then.
+     * remembered until the answer is {@link Receipt#HELD}, since further answers follow until then. Called with every
+     * answer, since its connection may then be closed.
      */
-    void forwardAnswer(NodeId peer, ReceiptAnswer answer) {
+    void onAnswer(NodeId peer, ReceiptAnswer answer) {
+        PeerLink link = links.up(peer);
+        if (link != null && !answer.relayed()) {
+            link.pushes().onQuestionAnswered();
+        }
         ForwardedRequest request = forwarded.get(answer.number());
         if (request != null && request.target().equals(peer) && links.isConnected(request.requester())) {
             outbox.send(
