@@ -287,6 +287,7 @@ public final class SharedInquiries {
         private final Inquiries.Waiter waiter =
                 inquiries.create(topic, Inquiry.MEMBER_HOLDS_OURS, results -> finishIfSettled());
         private Disposable timeout = Disposables.disposed();
+        private final long patienceMillis = patienceMillis(); // The topic may be closed before the round ends.
         private int heldAtLastCheck = -1;
         private boolean isFinished;
 
@@ -305,7 +306,7 @@ public final class SharedInquiries {
                 finish();
             } else if (!isFinished) {
                 heldAtLastCheck = held;
-                timeout = loop.schedule(() -> loop.submit(this::finishIfStalled), patienceMillis());
+                timeout = loop.schedule(() -> loop.submit(this::finishIfStalled), patienceMillis);
             }
         }
 
