@@ -49,7 +49,7 @@ abstract class BrowserTest {
 
     // The tests of a class share the browser, whose start takes seconds. Each test has contexts of its own.
     private static Playwright playwright;
-    private static Browser browser;
+    static Browser browser;
 
     final Fleet fleet = new Fleet(UnaryOperator.identity());
     final List<String> browserErrors = new ArrayList<>();
