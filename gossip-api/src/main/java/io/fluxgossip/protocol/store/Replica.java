@@ -264,10 +264,12 @@ public final class Replica implements Store {
         return replace(owned, owned.orphaned(true).over());
     }
 
-    /** Removes a held entry without leaving a tombstone. */
-    public Update remove(Entry held) {
-        keyIndex.remove(held);
-        return Update.deleted(held);
+    /** Removes an entry without leaving a tombstone, unless another write to its key has replaced it. */
+    public Update remove(Entry entry) {
+        if (holds(entry)) {
+            keyIndex.remove(entry);
+        }
+        return Update.deleted(entry);
     }
 
     /** Gives up on the missing writes that precede this entry in its history, and advances the watermark over them. */
