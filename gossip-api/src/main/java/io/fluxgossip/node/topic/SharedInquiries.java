@@ -288,11 +288,10 @@ public final class SharedInquiries {
                 inquiries.create(topic, Inquiry.MEMBER_HOLDS_OURS, results -> finishIfSettled());
         private Disposable timeout = Disposables.disposed();
         private final long patienceMillis = patienceMillis(); // The topic may be closed before the round ends.
-        private int heldAtLastCheck = -1;
         private boolean isFinished;
 
         void start() {
-            finishIfStalled();
+            checkProgressLater(0);
             waiter.setMembers(members.present().stream()
                     .filter(member -> member.state() == MemberStatus.ALIVE)
                     .map(Member::id)
@@ -300,14 +299,16 @@ public final class SharedInquiries {
         }
 
         /** A round that is slow but advances goes on: all requesters asking by themselves would be slower still. */
-        private void finishIfStalled() {
-            int held = Collections.frequency(waiter.receipts().values(), Receipt.HELD);
-            if (held <= heldAtLastCheck) {
-                finish();
-            } else if (!isFinished) {
-                heldAtLastCheck = held;
-                timeout = loop.schedule(() -> loop.submit(this::finishIfStalled), patienceMillis);
-            }
+        private void checkProgressLater(int heldBefore) {
+            Runnable check = () -> {
+                int held = Collections.frequency(waiter.receipts().values(), Receipt.HELD);
+                if (held > heldBefore && !isFinished) {
+                    checkProgressLater(held);
+                } else {
+                    finish();
+                }
+            };
+            timeout = loop.schedule(() -> loop.submit(check), patienceMillis);
         }
 
         private void finishIfSettled() {

@@ -65,7 +65,7 @@ public record PendingWrite(
     public Entry entryAfter(@Nullable Entry replaced, long timestamp, NodeId origin, int seenMillis, long nowMillis) {
         Lease remaining =
                 keepsLease && replaced != null ? replaced.toldAt(nowMillis).lease() : lease;
-        Bytes sharedKey = replaced == null ? key : replaced.key(); // compared by identity from here on
+        Bytes sharedKey = replaced == null ? key : replaced.key(); // equals() is fastest for the same object
         return new Entry(sharedKey, value, timestamp, origin, remaining, seenMillis).heldAt(nowMillis);
     }
 

@@ -23,6 +23,7 @@ abstract class InternCache<T> {
     private static final long FIBONACCI = 0x9E3779B97F4A7C15L;
 
     private final @Nullable Object[] values;
+
     /** The hash of each slot's encoding, so that a miss does not load the values, which are rarely in a CPU cache. */
     private final int[] hashes;
 
