@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Delta;
+import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
@@ -63,6 +64,19 @@ class LimitsTest {
         assertThat(watermark()).isEqualTo(fine.version().timestamp());
         assertThat(refused()).isEqualTo(1);
         assertThat(effects).anyMatch(Effect.Refused.class::isInstance);
+    }
+
+    @Test
+    void twoPurgedDeletesWithOneTimestampAreReportedAsOne() {
+        cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, new Run(UNKNOWN, 20, 30, List.of(), List.of(), 30)));
+        Entry tombstone = new Entry(Bytes.utf8("a"), null, new Version(5, UNKNOWN));
+        Run run = new Run(UNKNOWN, 0, 10, List.of(tombstone), List.of(new DormantTombstone(42, 5)), 0);
+        List<Effect> effects = cores.receiveAtB(TwoCores.push(TwoCores.TOPIC, run));
+        assertThat(TwoCores.pushes(effects))
+                .flatExtracting(push -> push.delta().runs())
+                .filteredOn(Run::isEnd)
+                .extracting(Run::upTo)
+                .containsExactly(5L);
     }
 
     @Test

@@ -19,8 +19,9 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.MergeResult;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,11 +118,9 @@ public final class RunApplier {
     /** Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. */
     private void notifyOfPurged(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> purged) {
         long gcWatermark = topic.replica().gcWatermark();
-        List<Run> ends = purged.stream()
-                .sorted(Comparator.comparingLong(DormantTombstone::timestamp))
-                .map(write -> Run.end(origin, write, gcWatermark))
-                .toList();
-        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(ends)));
+        Map<Long, Run> ends = new TreeMap<>(); // A faulty peer may have used one timestamp twice.
+        purged.forEach(write -> ends.put(write.timestamp(), Run.end(origin, write, gcWatermark)));
+        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(ends.values()))));
     }
 
     /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */
