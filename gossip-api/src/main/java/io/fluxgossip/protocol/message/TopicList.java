@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.message;
 
+import io.fluxgossip.model.Names;
 import io.fluxgossip.model.TopicInfo;
 import java.util.List;
 
@@ -14,5 +15,6 @@ public record TopicList(List<TopicInfo> topics) {
 
     public TopicList {
         topics = List.copyOf(topics);
+        topics.forEach(topic -> Names.bytes(topic.name())); // Observers open topics by these names.
     }
 }

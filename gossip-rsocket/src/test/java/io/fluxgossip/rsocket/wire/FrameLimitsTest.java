@@ -58,6 +58,13 @@ class FrameLimitsTest {
     }
 
     @Test
+    void listedTopicsHaveNamesThatCanBeOpened() {
+        Proto.Envelope.Builder answer = Proto.Envelope.newBuilder();
+        answer.getAnswerBuilder().getTopicsBuilder().addTopicsBuilder().setName("a\nb");
+        refused(answer.build(), "a name has a control character at 1, U+000A");
+    }
+
+    @Test
     void namesAreValidUtf8() {
         byte[] wild = {0x0A, 3, 0x0A, 1, (byte) 0xFF};
         refused(wild, "at byte 5 of 5: the name of a topic is not valid UTF-8");

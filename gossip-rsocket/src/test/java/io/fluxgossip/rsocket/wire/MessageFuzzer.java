@@ -54,7 +54,7 @@ public final class MessageFuzzer {
         GossipCore core = new GossipCore(NodeConfig.of(SELF), new SplittableRandom(1));
         core.join(NOW, MemberState.of(SELF, "", Map.of()));
         for (String name : topicsOf(message)) {
-            if (!name.startsWith("$")) {
+            if (canBeOpened(name)) {
                 TopicConfig topic = TopicConfig.of(name);
                 core.open(NOW, topic, asEvents ? Replica.ofEvents(topic, SELF) : Replica.empty(topic, SELF));
             }
@@ -67,6 +67,11 @@ public final class MessageFuzzer {
         } else {
             core.receive(NOW, PEER, (Message.News) message);
         }
+    }
+
+    /** A message may name any topic. Those that no application can open are processed as topics that are not open. */
+    private static boolean canBeOpened(String topic) {
+        return !topic.startsWith("$") && topic.chars().noneMatch(Character::isISOControl);
     }
 
     private static List<String> topicsOf(Message message) {
