@@ -84,12 +84,14 @@ class MetersTest {
             old.topic(SPEC).put("k", "1").block(Cluster.LIMIT);
             assertThat(value(GossipMeter.KEYS)).isEqualTo(1);
             GossipNode next = cluster.start("a", spec -> spec.meters(registry));
-            next.topic(SPEC);
-            assertThat(value(GossipMeter.KEYS)).isZero();
+            // topic() may return before the loop has opened the topic and registered its meters; a write waits for it.
+            next.topic(SPEC).put("k", "2").then(next.topic(SPEC).put("l", "2")).block(Cluster.LIMIT);
+            assertThat(value(GossipMeter.KEYS)).isEqualTo(2);
             int meters = registry.getMeters().size();
             old.dispose();
             old.onDispose().block(Cluster.LIMIT);
             assertThat(registry.getMeters()).hasSize(meters);
+            assertThat(value(GossipMeter.KEYS)).isEqualTo(2);
         }
     }
 
@@ -109,7 +111,7 @@ class MetersTest {
         try (Cluster cluster = new Cluster()) {
             GossipNode node = cluster.start(
                     "a", spec -> spec.meters(prometheus).node(with -> with.storage(new MemoryStorage(1))));
-            node.topic(SPEC.durable());
+            node.topic(SPEC.durable()).put("k", "1").block(Cluster.LIMIT);
             assertThat(prometheus.scrape().lines().filter(line -> line.contains("topic=\"t\"")))
                     .hasSizeBetween(10, 20);
         }
