@@ -218,11 +218,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.fluxgossip</groupId>
-      <artifactId>simulator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

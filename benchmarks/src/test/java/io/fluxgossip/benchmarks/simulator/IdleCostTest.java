@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket;
+package io.fluxgossip.benchmarks.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.rsocket.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.SimulatedNode;

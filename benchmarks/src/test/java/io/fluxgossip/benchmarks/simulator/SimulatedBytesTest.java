@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket;
+package io.fluxgossip.benchmarks.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.rsocket.WireSize;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameWriter;
 import io.fluxgossip.simulator.MessageKind;
