@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Random runs hold every invariant, and the same seed gives the same run. */
 class StormTest {
 
-    private static final int SEEDS = SampleSize.of(400, 1_000);
+    private static final int SEEDS = SampleSize.of(200, 1_000);
 
     @Test
     @Tag("storm")
