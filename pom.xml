@@ -372,14 +372,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-      </plugin>
     </plugins>
 
     <pluginManagement>
@@ -441,6 +433,7 @@
           </executions>
         </plugin>
 
+        <!-- Checkstyle and Spotless are bound to no phase, since each module would wait for them. .ci/run calls them. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-checkstyle-plugin</artifactId>
@@ -460,18 +453,8 @@
               <sourceDirectory>src/main/java</sourceDirectory>
             </sourceDirectories>
           </configuration>
-          <executions>
-            <execution>
-              <id>comments</id>
-              <phase>validate</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
 
-        <!-- `mvn spotless:apply` mends what this check finds. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
@@ -490,15 +473,6 @@
               <trimTrailingWhitespace/>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <id>format</id>
-              <phase>validate</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
 
         <!-- javac runs inside Maven, so the exports that Error Prone needs stand in .mvn/jvm.config. -->
@@ -712,8 +686,6 @@
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <protobuf.skip>true</protobuf.skip>
       </properties>
       <build>
