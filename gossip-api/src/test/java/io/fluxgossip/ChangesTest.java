@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -56,6 +57,7 @@ class ChangesTest {
 
     /** Each seed draws an interleaving of writes, demand and delivery, including writes from within {@code onNext}. */
     @Test
+    @Tag("long")
     void subscribingDuringWritesNeitherMissesNorRepeatsChanges() {
         String replay = System.getProperty("gossip.seed", "");
         long first = replay.isEmpty() ? System.nanoTime() : Long.parseLong(replay);

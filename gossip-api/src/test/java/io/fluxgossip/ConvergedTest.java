@@ -23,6 +23,7 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,7 @@ class ConvergedTest {
     }
 
     @Test
+    @Tag("long")
     void aLargeTopicThatDiffersEverywhereIsComparedPageByPage() {
         TopicSpec<String, String> slow = SPEC.mode(Mode.async(ofSeconds(5)));
         Topic<String, String> here = cluster.node("n1").topic(slow);

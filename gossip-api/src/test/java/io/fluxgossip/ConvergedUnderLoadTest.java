@@ -29,6 +29,7 @@ class ConvergedUnderLoadTest {
 
     @ParameterizedTest
     @CsvSource({"5, 1", "5, 10"})
+    @Tag("long")
     void pausesBetweenConvergedStatesAreBounded(int nodes, int rate) {
         assertThat(measure(nodes, rate, Mode.sync(), 0).silenceMillis).isLessThanOrEqualTo(1_500);
         assertThat(measure(nodes, rate, Mode.sync(), 0.1).silenceMillis).isLessThanOrEqualTo(5_000);

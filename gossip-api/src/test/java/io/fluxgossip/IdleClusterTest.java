@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ class IdleClusterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aLostPushIsRepairedAmongThreeOfTwelveNodes(boolean writerCrashes) {
         for (int seed = 0; seed < 20; seed++) {
             try (SimulatedCluster cluster = SimulatedCluster.of(12, seed)) {

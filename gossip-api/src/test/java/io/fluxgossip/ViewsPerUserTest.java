@@ -196,6 +196,7 @@ class ViewsPerUserTest {
     }
 
     @Test
+    @Tag("long")
     void keysThatAreRecordsOfSmallNumbersCostLittleMoreThanText() {
         long text = changeCost(open("text", Codec.utf8()), i -> i / 1_000 + "/" + i % 1_000);
         long records = changeCost(open("records", Codec.json(Seat.class)), i -> new Seat(i / 1_000, i % 1_000));

@@ -60,6 +60,7 @@ class ObserverTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 20})
+    @Tag("long")
     void membersDoNotWaitForObserversThatLackTheTopicOrAreCutOff(int members) {
         for (long seed = 0; seed < Long.getLong("gossip.seeds", 3); seed++) {
             try (SimulatedCluster cluster = SimulatedCluster.of(members, seed)) {

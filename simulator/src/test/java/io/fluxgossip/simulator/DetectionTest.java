@@ -100,6 +100,7 @@ class DetectionTest {
     /** Matches the defaults of JGroups, with which the idle traffic is compared. */
     @ParameterizedTest
     @ValueSource(ints = {5, 16, 32})
+    @Tag("long")
     void patientDetectionSuspectsSilentNodeInAMedianOf25To40Seconds(int nodes) {
         List<Duration> after = new ArrayList<>();
         for (int seed = 1; seed <= 20; seed++) {
@@ -185,6 +186,7 @@ class DetectionTest {
     /** Many answers are missing, but no node considers itself slow, because the others miss the same answers. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("long")
     void thirdOfNodesFallingSilentIsDetectedWithinThirtySeconds(long seed) {
         List<String> names = NodeNames.of(30);
         Duration time = untilFailed(

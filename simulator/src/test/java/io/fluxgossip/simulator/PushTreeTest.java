@@ -74,6 +74,7 @@ class PushTreeTest {
     }
 
     @Test
+    @Tag("long")
     void withRandomSendersAnUpdateIsSentLessThanTwice() {
         List<SimulatedNode> nodes = startHundred();
         SplittableRandom random = simulation.randomForScenario();

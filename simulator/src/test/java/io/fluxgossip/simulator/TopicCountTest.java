@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -62,6 +63,7 @@ class TopicCountTest {
     /** Visiting all other topics whenever one is opened would allocate 1.1 MB per topic at 3,000 topics. */
     @ParameterizedTest
     @MethodSource("modes")
+    @Tag("long")
     void openingATopicAmongThousandsAllocatesBoundedMemory(Mode mode) {
         simulation.advance(Duration.ofSeconds(5));
         open(mode, 0, MANY - 1_000);
@@ -83,6 +85,7 @@ class TopicCountTest {
     }
 
     @Test
+    @Tag("long")
     void modeSwitchOfOneOfThousandsOfTopicsCausesFewRequests() {
         open(Mode.async(Duration.ofSeconds(1)), 0, MANY);
         nodes.get(0).switchTo(name(1), Mode.sync(), Scope.CLUSTER);

@@ -55,6 +55,7 @@ class GrowthTest {
      * unreachable.
      */
     @Test
+    @Tag("long")
     void theFailureOfAZoneIsNoticedByAllOthers() {
         List<ZoneFailure.Row> rows = ZoneFailure.measure(List.of(30));
         assertThat(rows).extracting(ZoneFailure.Row::failed).containsExactly(10, 10);

@@ -21,6 +21,7 @@ class MatrixTest {
     private static final Path PAGE = Path.of("../docs/reconciliation.md");
 
     @Test
+    @Tag("long")
     void defaultReconciliationCostsLittleMoreThanBestForm() {
         List<Matrix.Row> reported = Collections.synchronizedList(new ArrayList<>());
         List<Matrix.Row> rows = new Matrix(Cell.few(), reported::add).measure();

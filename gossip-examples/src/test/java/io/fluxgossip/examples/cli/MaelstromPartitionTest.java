@@ -135,6 +135,7 @@ class MaelstromPartitionTest {
     }
 
     @Test
+    @Tag("long")
     void lateNodeFetchesLargeStateInPieces() {
         VirtualMaelstrom cluster = new VirtualMaelstrom(3, Duration.ofMillis(100));
         cluster.start("n0");

@@ -88,6 +88,7 @@ class SimulateTest {
 
     /** Each of the 99 pushes is lost with probability 0.1; the tolerance is 3.5 standard errors. */
     @Test
+    @Tag("long")
     void withoutRepairALostPushStaysLost() {
         JsonNode found = json("--nodes 100 --runs 20 --dissemination direct --repair off --loss 0.1");
         assertThat(found.path("residue").doubleValue()).isCloseTo(0.099, within(0.024));
@@ -170,6 +171,7 @@ class SimulateTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"handshake", "perPeer", "bloom", "sketch", "fullState", "auto"})
+    @Tag("long")
     void runRecordsExchangesOnlyUntilUpdateHasSpread(String reconciliation) {
         JsonNode found = json("--nodes 30 --mode async --runs 20 --reconciliation " + reconciliation);
         assertThat(found.path("complete").doubleValue()).isEqualTo(1);
@@ -236,6 +238,7 @@ class SimulateTest {
 
     /** Five neighbours each: of 2,500 edges 999 are the tree, each of the others is announced in both directions. */
     @Test
+    @Tag("long")
     void aTreeThatHasSettledSendsNothingTwice() {
         JsonNode found = json("--dissemination tree --nodes 1000 --runs 1 --latency 50ms --repair off --warm-up 10");
         assertThat(found.path("payloads").doubleValue()).isEqualTo(999);
@@ -298,6 +301,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("long")
     void manyUpdatesOverAFewKeysEndWithTheNewestOfEach() {
         JsonNode found = json("--nodes 20 --keys 5 --updates 50 --runs 5");
         assertThat(found.path("complete").doubleValue()).isEqualTo(1);
