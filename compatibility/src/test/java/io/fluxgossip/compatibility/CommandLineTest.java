@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -44,6 +46,9 @@ class CommandLineTest {
             leave
             """;
 
+    /** By input and command, so that this build runs each command once, and not once for each baseline. */
+    private static final Map<List<Object>, Program.Result> RESULTS = new HashMap<>();
+
     private final Baseline baseline;
 
     CommandLineTest(Baseline baseline) {
@@ -55,10 +60,9 @@ class CommandLineTest {
     }
 
     private static Program.Result run(Path jar, String input, String... arguments) {
-        return Program.java(
-                input,
-                Stream.concat(Stream.of("-XX:TieredStopAtLevel=1", "-jar", jar.toString()), Stream.of(arguments))
-                        .toArray(String[]::new));
+        String[] command = Stream.concat(Stream.of("-jar", jar.toString()), Stream.of(arguments))
+                .toArray(String[]::new);
+        return RESULTS.computeIfAbsent(List.of(input, List.of(command)), key -> Program.java(input, command));
     }
 
     private static Collection<String> options(Path jar, String command) {
