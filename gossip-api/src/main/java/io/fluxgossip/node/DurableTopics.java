@@ -28,8 +28,7 @@ import reactor.core.publisher.Mono;
 /**
  * Connects the durable topics of a node with its journal. It supplies the stored content of a topic that is
  * opened, keeps a {@link JournalWriter} for each open durable topic, and finishes the writers when their topics or
- * the node are closed. For topics that are not durable it does nothing. Used within the loop unless a method says
- * otherwise.
+ * the node are closed. For topics that are not durable it does nothing.
  */
 final class DurableTopics {
 
@@ -164,6 +163,7 @@ final class DurableTopics {
 
     /** Completes the replica that was read from the journal, if any, before the core opens the topic. */
     void beforeOpen(TopicConfig config, @Nullable JournalContent content) {
+        assert loop.isWithin();
         if (content != null) {
             content.prepareForOpening(loop.now(), config.limits());
         }
@@ -174,6 +174,7 @@ final class DurableTopics {
      * topic was open before on this node, and otherwise after the content that was read, if any.
      */
     void afterOpen(TopicConfig config, @Nullable JournalContent content) {
+        assert loop.isWithin();
         Fsync fsync = config.fsync();
         if (fsync != null && storedTopics != null) {
             storedTopics.onTopicOpened(config.name());
@@ -202,6 +203,7 @@ final class DurableTopics {
      * @param lastOrigin the origin under which this node wrote to the topic last
      */
     void afterClose(String topic, NodeId lastOrigin) {
+        assert loop.isWithin();
         JournalWriter writer = writers.remove(topic);
         if (writer != null && storedTopics != null) {
             storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor());
@@ -213,6 +215,7 @@ final class DurableTopics {
 
     /** Passes updates to the writer of their topic, if it has one. {@link #flushChanged} triggers the write. */
     void recordUpdates(String topic, List<Update> updates) {
+        assert loop.isWithin();
         JournalWriter writer = writers.isEmpty() ? null : writers.get(topic);
         if (writer != null) {
             writer.onUpdates(updates);
@@ -222,6 +225,7 @@ final class DurableTopics {
 
     /** Lets the writers that have received updates in this turn of the loop write them when due, in one batch each. */
     void flushChanged() {
+        assert loop.isWithin();
         if (!changedWriters.isEmpty()) {
             changedWriters.forEach(JournalWriter::writeIfDue);
             changedWriters.clear();
@@ -230,6 +234,7 @@ final class DurableTopics {
 
     /** Lets every writer write what is due, since a topic can also change without an update. */
     void flushAll() {
+        assert loop.isWithin();
         writers.values().forEach(JournalWriter::writeIfDue);
     }
 
@@ -250,6 +255,7 @@ final class DurableTopics {
     }
 
     private List<JournalWriter.FinalState> finishAll() {
+        assert loop.isWithin();
         writers.forEach((topic, writer) -> closedWriters.put(topic, writer.finish()));
         writers.clear();
         if (storedTopics != null) {

@@ -93,8 +93,7 @@ public final class Engine implements Transport.Host {
         this.members = new Members(core.self(), settings.timers(), loop.delivery());
         this.seedSearch = new SeedSearch(loop, members, backoffRandom);
         this.joining = new Joining(loop, core, members, seedSearch, settings);
-        this.healthMonitor =
-                new HealthMonitor(members, joining, settings.heapBudget(), settings.timers(), loop.delivery());
+        this.healthMonitor = new HealthMonitor(members, joining, settings.heapBudget(), loop);
         this.clockWatch = new ClockWatch(loop, core, settings.config().maxClockAhead());
         this.meters = new Meters(settings.telemetry().meters(), core.self(), loop::now, core.counters());
         this.meters.register(members);
@@ -273,6 +272,12 @@ public final class Engine implements Transport.Host {
 
     public LocalTopics topics() {
         return topics;
+    }
+
+    /** See {@link SharedTopics#checkConsistency}. If another thread runs the loop, the replicas are checked later. */
+    void checkConsistency() {
+        loop.submit(() -> core.topics().forEach(topic -> core.replica(topic).checkConsistency()));
+        loop.rethrowFailedAssertion();
     }
 
     /**

@@ -148,6 +148,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public void checkConsistency() {
+        engine.checkConsistency();
+    }
+
+    @Override
     public Singleton singleton(String name) {
         return candidates.singleton(name);
     }

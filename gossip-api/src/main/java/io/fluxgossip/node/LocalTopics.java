@@ -134,9 +134,10 @@ public final class LocalTopics {
     }
 
     /**
-     * Returns the next topics after a name that a peer may read, as many as fit into a message. Called within the loop.
+     * Returns the next topics after a name that a peer may read, as many as fit into a message.
      */
     TopicList list(NodeId peer, String after) {
+        assert loop.isWithin();
         return new TopicList(topics.values().stream()
                 .filter(topic -> topic.name().compareTo(after) > 0 && core.isOpen(topic.name()))
                 .filter(topic -> settings.config().access(peer, topic.name()) != Rights.Access.NONE)
@@ -217,8 +218,9 @@ public final class LocalTopics {
         }
     }
 
-    /** Opens a topic in the core, unless it is open already or has been closed meanwhile. Called within the loop. */
+    /** Opens a topic in the core, unless it is open already or has been closed meanwhile. */
     private void openInCore(LocalTopic<?, ?> topic) {
+        assert loop.isWithin();
         boolean needsOpening = !core.isOpen(topic.name()) && topics.get(topic.name()) == topic;
         if (needsOpening) {
             durableTopics.beforeOpen(topic.spec().config(), topic.journalContent());
@@ -274,8 +276,9 @@ public final class LocalTopics {
                 .then();
     }
 
-    /** Closes a topic in the core, and releases its journal writer, heap budget and meters. Called within the loop. */
+    /** Closes a topic in the core, and releases its journal writer, heap budget and meters. */
     private void closeTopic(String name) {
+        assert loop.isWithin();
         LocalTopic<?, ?> topic = topics.get(name);
         if (topic != null) {
             loop.perform(core.close(loop.now(), name));

@@ -13,7 +13,7 @@ import reactor.util.Loggers;
 
 /**
  * Passes each report of the core to the parts of the node that it concerns. A report is an {@link Effect} that
- * only informs the node, for example that a member has changed or a write is confirmed. Used within the loop.
+ * only informs the node, for example that a member has changed or a write is confirmed.
  */
 final class ReportDispatcher implements Effect.Listener {
 

@@ -418,12 +418,25 @@ public final class SimulatedCluster implements AutoCloseable {
         return held;
     }
 
-    /** Closes all nodes. */
+    /**
+     * Closes all nodes. If assertions are enabled ({@code -ea}), it first checks the internal consistency of each.
+     *
+     * @throws AssertionError if the library has a fault that the check has found
+     */
     @Override
     public void close() {
         clock.dispose();
-        new ArrayList<>(running()).forEach(run -> run.node().dispose());
-        advance(STEP);
+        try {
+            assert areNodesConsistent();
+        } finally {
+            new ArrayList<>(running()).forEach(run -> run.node().dispose());
+            advance(STEP);
+        }
+    }
+
+    private boolean areNodesConsistent() {
+        runs.values().forEach(run -> ((SharedTopics) run.node()).checkConsistency());
+        return true;
     }
 
     @Override

@@ -4,14 +4,11 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fingerprint;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
-import io.fluxgossip.protocol.message.DormantTombstone;
-import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -313,7 +310,7 @@ public final class Invariants implements Observer {
             }
             recordPurgedTombstones(node, topic, replica);
             checkDigestCoverage(node, topic, replica);
-            checkFingerprint(node, topic, replica);
+            replica.checkConsistency();
             checkExpiredValuesAreHidden(node, topic);
             checkWatermarks(node, topic, replica);
         }
@@ -330,26 +327,6 @@ public final class Invariants implements Observer {
                                 newest.version(), unknown -> new PurgedTombstone(topic, newest, replica.digest()));
             }
         }
-    }
-
-    /** Recomputes both checksums and compares them with the fingerprint. */
-    private static void checkFingerprint(NodeView node, String topic, Replica replica) {
-        long state = 0;
-        long digest = 0;
-        for (History history : replica.histories().values()) {
-            long origin = Hashing.hash(history.origin());
-            digest += Fingerprint.shareOf(origin, history.watermark());
-            for (DormantTombstone tombstone : history.listDormant()) {
-                state += Hashing.hash(origin, tombstone.timestamp());
-            }
-        }
-        Iterable<Bytes> keys = replica::keys;
-        for (Bytes key : keys) {
-            Entry entry = Objects.requireNonNull(replica.get(key));
-            state += Hashing.hash(Hashing.hash(entry.origin()), entry.timestamp());
-        }
-        Fingerprint counted = new Fingerprint(digest, state);
-        check(counted.equals(replica.fingerprint()), node, "the fingerprint is of what is held", topic);
     }
 
     private void checkDigestCoverage(NodeView node, String topic, Replica replica) {

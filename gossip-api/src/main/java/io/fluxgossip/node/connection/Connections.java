@@ -62,12 +62,11 @@ public final class Connections {
     /** This node's address at the last call of {@link #pollOwnAddressChange} or {@link #setDialer}. */
     private @Nullable Address lastOwnAddress;
 
-    /** The current connection to each peer. Used within the loop. */
+    /** The current connection to each peer. */
     private final Map<NodeId, Session> sessions = new HashMap<>();
 
     /**
-     * The redundant connections that wait to be closed, in the order in which they became redundant. Used within the
-     * loop.
+     * The redundant connections that wait to be closed, in the order in which they became redundant.
      */
     private final Set<Session> redundantSessions = new LinkedHashSet<>();
 
@@ -83,8 +82,9 @@ public final class Connections {
         dialer = newDialer;
     }
 
-    /** Returns this node's address if it has changed since the last call; empty otherwise. Called within the loop. */
+    /** Returns this node's address if it has changed since the last call; empty otherwise. */
     public Optional<Address> pollOwnAddressChange() {
+        assert loop.isWithin();
         Dialer activeDialer = dialer;
         if (activeDialer == null || activeDialer.ownAddress().equals(lastOwnAddress)) {
             return Optional.empty();
@@ -120,6 +120,7 @@ public final class Connections {
 
     /** Makes a new connection the current one, unless the peer has one already that outranks it. */
     private void addSession(Session session) {
+        assert loop.isWithin();
         Session existing = sessions.get(session.peer());
         if (existing == null) {
             makeCurrent(session);
@@ -176,6 +177,7 @@ public final class Connections {
      * current connection because it has chosen that other one.
      */
     private void fallBackToRedundant(NodeId peer) {
+        assert loop.isWithin();
         redundantSessions.stream()
                 .filter(redundant -> redundant.peer().equals(peer))
                 .reduce((earlier, later) -> later)
@@ -186,17 +188,19 @@ public final class Connections {
     }
 
     private boolean isCurrent(Session session) {
+        assert loop.isWithin();
         return sessions.get(session.peer()) == session;
     }
 
     /**
      * Dials a peer for the core, and reports the outcome as an input. It does not dial, but reports at once, if the
      * peer is connected already, if its address is unknown or in backoff after a refusal, or if the address belongs to
-     * another connected node. Does nothing before the node listens. Called within the loop.
+     * another connected node. Does nothing before the node listens.
      *
      * @param address empty if it is unknown
      */
     public void open(NodeId peer, String address) {
+        assert loop.isWithin();
         Dialer activeDialer = dialer;
         if (activeDialer == null) {
             return;
@@ -263,10 +267,10 @@ public final class Connections {
     }
 
     /**
-     * Closes the connection to a peer, after its queued messages, because the core no longer needs it. Called within
-     * the loop.
+     * Closes the connection to a peer, after its queued messages, because the core no longer needs it.
      */
     public void release(NodeId peer) {
+        assert loop.isWithin();
         Session session = sessions.remove(peer);
         if (session != null) {
             session.connection().finish("the connection is no longer needed");
@@ -274,10 +278,10 @@ public final class Connections {
     }
 
     /**
-     * Returns the current connections to the members that have joined a cluster, in the order of their names. Called
-     * within the loop.
+     * Returns the current connections to the members that have joined a cluster, in the order of their names.
      */
     public List<Session> sessionsOfJoinedMembers() {
+        assert loop.isWithin();
         return members.joined().stream()
                 .map(member -> sessions.get(member.id()))
                 .filter(Objects::nonNull)
@@ -285,6 +289,7 @@ public final class Connections {
     }
 
     public List<Session> sessionsOfObservers() {
+        assert loop.isWithin();
         return sessions.values().stream()
                 .filter(session -> members.isObserver(session.peer()))
                 .toList();
@@ -304,9 +309,9 @@ public final class Connections {
 
     /**
      * Requests a peer's digests of these topics, outside the regular exchanges, to find out which entries it holds.
-     * Called within the loop.
      */
     public void queryState(Session session, Collection<String> topics, Duration timeout, QueryCallback callback) {
+        assert loop.isWithin();
         long sentAtMillis = loop.now();
         StateQuery stateQuery = core.stateQuery(sentAtMillis, session.peer(), topics);
         session.exchange(stateQuery.message(), timeout)
@@ -332,10 +337,10 @@ public final class Connections {
 
     /**
      * Runs an action with the current connection to a peer; does nothing if there is none. If the action throws, the
-     * connection is closed, since the core would otherwise wait without end for the outcome of its message. Called
-     * within the loop.
+     * connection is closed, since the core would otherwise wait without end for the outcome of its message.
      */
     public void withSession(NodeId peer, Consumer<Session> action) {
+        assert loop.isWithin();
         Session session = sessions.get(peer);
         if (session != null) {
             try {
@@ -349,16 +354,17 @@ public final class Connections {
     }
 
     /**
-     * Returns the time since a peer's last message; {@link Long#MAX_VALUE} if it is not connected. Called within
-     * the loop.
+     * Returns the time since a peer's last message; {@link Long#MAX_VALUE} if it is not connected.
      */
     public long millisSinceLastMessage(NodeId peer) {
+        assert loop.isWithin();
         Session session = sessions.get(peer);
         return session == null ? Long.MAX_VALUE : loop.now() - session.lastReceivedMillis();
     }
 
-    /** Closes all connections at once, without reporting that to the core. Called within the loop. */
+    /** Closes all connections at once, without reporting that to the core. */
     public void closeAll(String reason) {
+        assert loop.isWithin();
         Stream.concat(sessions.values().stream(), redundantSessions.stream())
                 .forEach(session -> session.connection().close(reason));
         sessions.clear();

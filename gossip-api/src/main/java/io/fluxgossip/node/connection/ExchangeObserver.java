@@ -5,7 +5,7 @@ import io.fluxgossip.protocol.message.Message;
 
 /**
  * A listener for the regular exchanges of the protocol. The node uses it to learn which entries its peers hold, and so
- * whether a topic is ready, without additional requests. Called within the loop.
+ * whether a topic is ready, without additional requests.
  */
 public interface ExchangeObserver {
 

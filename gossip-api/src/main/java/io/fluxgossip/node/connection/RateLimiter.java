@@ -11,7 +11,7 @@ import reactor.core.publisher.MonoSink;
  * while the bucket is empty, only the newest waits, since it describes best what the peer lacks.
  *
  * <p>Instead of a number of tokens, the limiter stores the time at which the bucket will be full again. Each request
- * moves that time ahead by the interval of one token. This state is used within the loop only.
+ * moves that time ahead by the interval of one token.
  */
 public final class RateLimiter {
 
@@ -73,6 +73,7 @@ public final class RateLimiter {
     }
 
     private void takeToken() {
+        assert loop.isWithin();
         fullAtMillis = Math.max(fullAtMillis, loop.now()) + MILLIS_PER_TOKEN;
     }
 
@@ -81,6 +82,7 @@ public final class RateLimiter {
      * clock that was set back does not make a peer wait for the length of that step.
      */
     private long millisUntilToken() {
+        assert loop.isWithin();
         fullAtMillis = Math.min(fullAtMillis, loop.now() + BURST * MILLIS_PER_TOKEN);
         return Math.max(0, fullAtMillis - loop.now() - (BURST - 1) * MILLIS_PER_TOKEN);
     }

@@ -7,8 +7,7 @@ import java.util.Map;
 /**
  * Slows down the dialling of a failed member's address at which another node refuses this one, for example because
  * the address has passed to another cluster. The pause doubles with each refusal, from 1 second to 10 minutes. An
- * address is never given up, since the member may return after a partition. {@link Connections} uses it within the
- * loop.
+ * address is never given up, since the member may return after a partition.
  */
 public final class RefusedAddresses {
 

@@ -53,8 +53,9 @@ public final class Session {
         return peer;
     }
 
-    /** Returns whether the core uses this connection for its peer. Called within the loop. */
+    /** Returns whether the core uses this connection for its peer. */
     public boolean isCurrent() {
+        assert loop.isWithin();
         return isCurrentTest.test(this);
     }
 

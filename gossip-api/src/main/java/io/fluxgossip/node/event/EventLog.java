@@ -85,8 +85,6 @@ public final class EventLog {
     /** The core's record of which events of each sender have arrived. Null until the topic is open. */
     private volatile @Nullable Senders senders;
 
-    // The following fields are used within the loop only.
-
     /** The batches that wait for room, oldest first. */
     private final Deque<Batch> waitingBatches = new ArrayDeque<>();
 
@@ -200,8 +198,9 @@ public final class EventLog {
                 inlet.call(() -> writeOrEnqueue(values, permits), permits).flatMap(this::whenWritten));
     }
 
-    /** Writes events at once if no earlier ones wait, and queues those that are not written. Called within the loop. */
+    /** Writes events at once if no earlier ones wait, and queues those that are not written. */
     private Batch writeOrEnqueue(List<Bytes> values, int permits) {
+        assert loop.isWithin();
         Batch batch = new Batch(values, permits, loop.now() + MAX_WAIT.toMillis() + GRACE_MILLIS);
         boolean isFinished = waitingBatches.isEmpty() && tryWrite(batch);
         if (!isFinished) {
@@ -243,6 +242,7 @@ public final class EventLog {
      * or failed because an event is too large by itself, or because of a limit other than {@code maxBytes}.
      */
     private boolean tryWrite(Batch batch) {
+        assert loop.isWithin();
         Senders openSenders = Objects.requireNonNull(senders, "calls wait until the topic is open");
         List<PendingWrite> writes = new ArrayList<>(batch.unwritten.size());
         Lease lease = codec.parts().lease();
@@ -267,6 +267,7 @@ public final class EventLog {
     }
 
     private void dequeue(Batch batch) {
+        assert loop.isWithin();
         if (waitingBatches.remove(batch)) {
             loop.parkedCalls().release(batch.permits);
         }
@@ -283,6 +284,7 @@ public final class EventLog {
 
     /** Retries the waiting batches, and fails those whose deadline has passed. */
     private void retryWaiting() {
+        assert loop.isWithin();
         isRetryScheduled = false;
         writeWaitingBatches();
         while (!waitingBatches.isEmpty() && waitingBatches.getFirst().deadlineMillis <= loop.now()) {
@@ -295,23 +297,26 @@ public final class EventLog {
 
     // Notifications from the topic
 
-    /** Starts to deliver events, once the core has opened the topic. Called within the loop. */
+    /** Starts to deliver events, once the core has opened the topic. */
     public void onTopicOpened(Senders openSenders) {
+        assert loop.isWithin();
         openSenders.setOpenedMillis(createdMillis);
         senders = openSenders;
         subscribers.notifyChanged();
     }
 
-    /** Records that the topic is ready, so that all events that arrive from here on are new. Called within the loop. */
+    /** Records that the topic is ready, so that all events that arrive from here on are new. */
     public void onTopicReady() {
+        assert loop.isWithin();
         Objects.requireNonNull(senders, "the topic is open").onTopicReady();
         subscribers.notifyChanged();
     }
 
     /**
-     * Wakes the subscribers and retries waiting events, after events have arrived or expired. Called within the loop.
+     * Wakes the subscribers and retries waiting events, after events have arrived or expired.
      */
     public void onEventsChanged() {
+        assert loop.isWithin();
         subscribers.notifyChanged();
         writeWaitingBatches();
     }
@@ -324,9 +329,10 @@ public final class EventLog {
 
     /**
      * Logs a warning if the new mode is too slow for this node's {@code keep} time. A member that keeps events for
-     * longer may have switched the whole cluster to it. Called within the loop.
+     * longer may have switched the whole cluster to it.
      */
     public void onModeSwitched(Mode mode) {
+        assert loop.isWithin();
         whyTooSlow(codec.topic(), codec.parts(), mode)
                 .ifPresent(reason -> LOG.warn(
                         "{}: members may miss its events after a switch of the cluster: {}",
@@ -348,8 +354,9 @@ public final class EventLog {
         return missedEvents.sum();
     }
 
-    /** Fails the events that wait for room, because the topic or the node is closed. Called within the loop. */
+    /** Fails the events that wait for room, because the topic or the node is closed. */
     public void failWaiting(Throwable reason) {
+        assert loop.isWithin();
         List<Batch> abandoned = new ArrayList<>(waitingBatches);
         abandoned.forEach(this::dequeue);
         abandoned.forEach(batch -> batch.fail(reason));

@@ -8,7 +8,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Monitors the wall clock of the machine in two ways. Used within the loop, except for {@link #aheadMillis()}.
+ * Monitors the wall clock of the machine in two ways.
  *
  * <ul>
  *   <li>Before each input it compares the wall clock with the steady clock of the loop. A <i>step</i>, a sudden change
@@ -48,6 +48,7 @@ public final class ClockWatch {
     }
 
     private void checkSkew() {
+        assert loop.isWithin();
         updateSkew(core.clockAheadMillis());
         scheduleSkewCheck();
     }
@@ -57,6 +58,7 @@ public final class ClockWatch {
      * before it counts a lifetime that begins after it.
      */
     public void checkForStep() {
+        assert loop.isWithin();
         // The clocks are read twice, since a pause of the thread between two readings has the same effect as a step.
         if (hasStepped(loop.clockMillis(), loop.now())) {
             long wallMillis = loop.clockMillis();

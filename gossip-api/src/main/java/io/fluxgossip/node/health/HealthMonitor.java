@@ -3,7 +3,7 @@ package io.fluxgossip.node.health;
 import io.fluxgossip.Health;
 import io.fluxgossip.Health.State;
 import io.fluxgossip.node.join.Joining;
-import io.fluxgossip.node.loop.Delivery;
+import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
@@ -11,15 +11,13 @@ import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Scheduler;
 
 /**
- * Derives the {@link Health} of a node, and publishes it for {@code GossipNode.health()}. Written within the loop, read
- * from any thread. The first state that applies is reported:
+ * Derives the {@link Health} of a node, and publishes it for {@code GossipNode.health()}. Any thread may read it. The
+ * first state that applies is reported:
  *
  * <ol>
  *   <li>LEAVING: the node has begun to leave.
@@ -42,6 +40,7 @@ public final class HealthMonitor {
             "the heap of this process is nearly full: topics take 7/8 of their budget (NodeSpec.heapBudget, -Xmx)";
     private static final List<String> LEAVING_REASONS = List.of("the node is leaving the cluster");
 
+    private final Loop loop;
     private final Members members;
     private final Joining joining;
     private final Subscribers subscribers;
@@ -62,12 +61,13 @@ public final class HealthMonitor {
     private boolean isStorageWorking = true;
     private List<String> incompleteTopics = List.of();
 
-    public HealthMonitor(Members members, Joining joining, HeapBudget heapBudget, Scheduler timers, Delivery delivery) {
+    public HealthMonitor(Members members, Joining joining, HeapBudget heapBudget, Loop loop) {
+        this.loop = loop;
         this.members = members;
         this.joining = joining;
         this.heapBudget = heapBudget;
-        this.subscribers = new Subscribers(delivery);
-        Instant now = Instant.ofEpochMilli(timers.now(TimeUnit.MILLISECONDS));
+        this.subscribers = new Subscribers(loop.delivery());
+        Instant now = Instant.ofEpochMilli(loop.clockMillis());
         this.health = joining.hasJoined()
                 ? new Health(State.UP, ALONE_REASONS, now)
                 : new Health(State.JOINING, joining.reasonsNotJoined(), now);
@@ -84,40 +84,46 @@ public final class HealthMonitor {
 
     /**
      * Changes the state to LEAVING, and notifies the subscribers at once, since the node may be closed before the next
-     * check. Called within the loop.
+     * check.
      */
     public void onLeaving(long nowMillis) {
+        assert loop.isWithin();
         isLeaving = true;
         check(nowMillis, 0, false, null);
     }
 
-    /** Sets whether the newest certificate of this node can be used, for the next check. Called within the loop. */
+    /** Sets whether the newest certificate of this node can be used, for the next check. */
     void setCertificateValid(boolean isValid) {
+        assert loop.isWithin();
         isCertificateValid = isValid;
     }
 
-    /** Sets whether durable topics can be stored, for the next check. Called within the loop. */
+    /** Sets whether durable topics can be stored, for the next check. */
     public void setStorageWorking(boolean isWorking) {
+        assert loop.isWithin();
         isStorageWorking = isWorking;
     }
 
-    /** Sets the reasons for which topics lack room to become ready, for the next check. Called within the loop. */
+    /** Sets the reasons for which topics lack room to become ready, for the next check. */
     public void setIncompleteTopics(List<String> reasons) {
+        assert loop.isWithin();
         incompleteTopics = reasons;
     }
 
-    /** Returns whether topics have filled or freed their heap budget since the last check. Called within the loop. */
+    /** Returns whether topics have filled or freed their heap budget since the last check. */
     public boolean hasHeapStateChanged() {
+        assert loop.isWithin();
         return heapBudget.isNearlyFull() != isHeapNearlyFull;
     }
 
     /**
-     * Determines the health again, and publishes it if it has changed. Called within the loop.
+     * Determines the health again, and publishes it if it has changed.
      *
      * @param localHealth the score of the failure detector, from 0 to 8, which rises when this node misses answers
      * @param namesake another node that is up with this node's name; null if there is none
      */
     public void check(long nowMillis, int localHealth, boolean isClockWrong, @Nullable MemberState namesake) {
+        assert loop.isWithin();
         isHeapNearlyFull = heapBudget.isNearlyFull();
         Members.Census census = members.census();
         boolean isAlone = census.present() == 0;

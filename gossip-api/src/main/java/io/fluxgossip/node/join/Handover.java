@@ -36,8 +36,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Waits until the other members hold what this node holds, before the node leaves the cluster or closes a topic. Its
- * state is used within the loop.
+ * Waits until the other members hold what this node holds, before the node leaves the cluster or closes a topic.
  *
  * <p>The core sends the entries; this class checks every 10 ms whether they have arrived. The <i>required</i> peers are
  * the connected members that belong to the cluster and are not suspected. A handover has these steps:
@@ -228,6 +227,7 @@ public final class Handover {
         }
 
         void start() {
+            assert loop.isWithin();
             activeAttempts.add(this);
             startMillis = loop.now();
             lastProgressMillis = startMillis;
@@ -248,6 +248,7 @@ public final class Handover {
 
         /** Finishes the handover if it is complete or out of time, and schedules the next check otherwise. */
         private void check() {
+            assert loop.isWithin();
             long now = loop.now();
             if (!activeAttempts.contains(this)) {
                 return;
@@ -275,6 +276,7 @@ public final class Handover {
         }
 
         void stop() {
+            assert loop.isWithin();
             activeAttempts.remove(this);
             keyComparisons.values().forEach(Inquiries.Waiter::close);
             lastCopyInquiries.values().forEach(Inquiries.Waiter::close);

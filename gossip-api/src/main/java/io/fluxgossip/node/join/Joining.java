@@ -14,7 +14,7 @@ import reactor.core.publisher.MonoSink;
 
 /**
  * Decides when a starting node belongs to a cluster, and lets callers wait until it knows the members. Readiness,
- * health and acknowledgements depend on that. Used within the loop, unless a method says otherwise.
+ * health and acknowledgements depend on that.
  *
  * <p>A node <i>joins</i> as soon as it meets a member of a cluster. Otherwise it may be the <i>first</i> node, which
  * begins a cluster of its own. A node that does so by mistake is ready without the cluster's data, so it waits for a
@@ -111,6 +111,7 @@ public final class Joining {
 
     /** Returns whether this node has no member of a cluster, and the evidence shows that none exists. */
     boolean isFirst() {
+        assert loop.isWithin();
         return first;
     }
 
@@ -128,6 +129,7 @@ public final class Joining {
      * each turn of the loop that has done more than move entries.
      */
     public void check(long nowMillis) {
+        assert loop.isWithin();
         if (aloneSinceMillis == 0) {
             aloneSinceMillis = nowMillis;
         }
@@ -246,6 +248,7 @@ public final class Joining {
 
     /** Fails all waiting calls, because the node is closed. */
     public void close() {
+        assert loop.isWithin();
         List<Waiter> remaining = List.copyOf(waiters);
         waiters.clear();
         remaining.forEach(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a topic is ready: when this node holds what every connected member held after the topic was opened here.
- * A node has one instance for all topics. Used within the loop, unless a method says otherwise.
+ * A node has one instance for all topics.
  *
  * <p>The core fetches the entries; this class only determines when they are complete. For each topic, a member passes
  * through up to three states:
@@ -236,6 +236,7 @@ public final class Readiness implements ExchangeObserver {
      * @param onReady runs once when the topic is ready, possibly within this call; never if the topic is closed before
      */
     public void onTopicOpened(TopicConfig config, Replica replica, Runnable onReady) {
+        assert loop.isWithin();
         String topic = config.name();
         PendingTopic pending = new PendingTopic(config, replica, loop.now(), onReady);
         replica.capacity().setCatchingUp(!config.isPartial() && !replica.holdsEvents());
@@ -252,6 +253,7 @@ public final class Readiness implements ExchangeObserver {
 
     /** Stops tracking a topic that has been closed. */
     public void onTopicClosed(String topic) {
+        assert loop.isWithin();
         PendingTopic pending = pendingTopics.remove(topic);
         if (pending != null) {
             pending.keyComparison.close();
@@ -261,6 +263,7 @@ public final class Readiness implements ExchangeObserver {
 
     /** Returns a reason for each topic that is not ready because this node has refused entries of it. */
     public List<String> describeIncompleteTopics() {
+        assert loop.isWithin();
         return pendingTopics.isEmpty()
                 ? List.of()
                 : pendingTopics.values().stream()
@@ -292,6 +295,7 @@ public final class Readiness implements ExchangeObserver {
 
     /** Leaves the first query to a timer, so that one query covers several topics that are opened together. */
     private void startQuerying(PendingTopic pending) {
+        assert loop.isWithin();
         pending.isQuerying = true;
         completeIfReady(List.of(pending));
         scheduleCheck(0);
@@ -324,6 +328,7 @@ public final class Readiness implements ExchangeObserver {
             Message.Exchange exchange,
             Message.Answer answer,
             Predicate<StateQuery.Held> describesPeer) {
+        assert loop.isWithin();
         if (pendingTopics.isEmpty() || !joining.hasJoined()) {
             return;
         }
@@ -343,6 +348,7 @@ public final class Readiness implements ExchangeObserver {
 
     /** Queries the connected members and completes the ready topics. Repeats while any topic is being queried. */
     private void check() {
+        assert loop.isWithin();
         joining.check(loop.now());
         if (joining.hasJoined()) {
             connections.sessionsOfJoinedMembers().forEach(this::query);

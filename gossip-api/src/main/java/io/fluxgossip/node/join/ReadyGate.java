@@ -41,8 +41,9 @@ public final class ReadyGate {
         this.queryMembers = queryMembers;
     }
 
-    /** Lets all waiting and future callers pass, because the topic is ready. Called within the loop. */
+    /** Lets all waiting and future callers pass, because the topic is ready. */
     public void open() {
+        assert loop.isWithin();
         isOpen = true;
         opened.complete();
     }

@@ -28,7 +28,7 @@ import reactor.util.Loggers;
 
 /**
  * Dials the seeds for as long as the node runs, and summarizes the results as {@link Evidence}, from which {@link
- * Joining} decides whether this node is the first of its cluster. Used within the loop.
+ * Joining} decides whether this node is the first of its cluster.
  *
  * <p>Each seed has a timer of its own. While this node is alone, the pause between two attempts doubles from 100 ms up
  * to 5 s; while it has members, the pause is 30 s. Each pause is shortened at random by up to a half. The search
@@ -116,6 +116,7 @@ public final class SeedSearch {
 
     /** Replaces the list of seeds. New ones are tried at once; those that remain keep their timers and results. */
     private void replaceSeeds(List<Address> addresses) {
+        assert loop.isWithin();
         Map<Address, Seed> next = new LinkedHashMap<>();
         addresses.forEach(address -> next.put(address, seeds.getOrDefault(address, new Seed(address))));
         List<Seed> added = next.values().stream()
@@ -136,6 +137,7 @@ public final class SeedSearch {
 
     /** Makes one attempt at a seed. Each attempt leads to the next, until the seed is removed from the list. */
     private void trySeed(Seed seed) {
+        assert loop.isWithin();
         boolean isRemoved = seeds.get(seed.address) != seed;
         if (isRemoved) {
             return;
@@ -157,6 +159,7 @@ public final class SeedSearch {
 
     /** @param failure null if a connection was opened */
     private void onDialFinished(Seed seed, @Nullable Throwable failure) {
+        assert loop.isWithin();
         pendingDials--;
         seed.failure = failure;
         revision++;
@@ -202,6 +205,7 @@ public final class SeedSearch {
 
     /** Dials an address that is chosen at random. A failure is logged, but is not part of the evidence. */
     private void dialOneOf(List<Address> addresses) {
+        assert loop.isWithin();
         if (addresses.isEmpty()) {
             return;
         }
@@ -256,6 +260,7 @@ public final class SeedSearch {
     }
 
     Evidence evidence() {
+        assert loop.isWithin();
         int self = 0;
         int joining = 0;
         int closed = 0;

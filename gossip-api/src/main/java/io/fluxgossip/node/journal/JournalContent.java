@@ -86,8 +86,8 @@ public final class JournalContent {
     }
 
     /**
-     * Lets the values expire whose lifetime has passed, and sets the limits of the topic. Called within the loop, just
-     * before the topic is opened.
+     * Lets the values expire whose lifetime has passed, and sets the limits of the topic. Called just before the topic
+     * is opened.
      */
     public void prepareForOpening(long nowMillis, Limits limits) {
         reader.finish(nowMillis, limits);

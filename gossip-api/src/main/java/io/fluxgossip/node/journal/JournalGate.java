@@ -16,7 +16,7 @@ final class JournalGate {
 
     private final Loop loop;
 
-    /** The calls that wait until the gate opens. Used within the loop. */
+    /** The calls that wait until the gate opens. */
     private final Set<MonoSink<Void>> waiting = new LinkedHashSet<>();
 
     private volatile boolean isClosed;
@@ -25,8 +25,9 @@ final class JournalGate {
         this.loop = loop;
     }
 
-    /** Closes the gate, or opens it and completes the waiting calls. Called within the loop. */
+    /** Closes the gate, or opens it and completes the waiting calls. */
     void setClosed(boolean closed) {
+        assert loop.isWithin();
         isClosed = closed;
         if (!closed && !waiting.isEmpty()) {
             List<MonoSink<Void>> released = List.copyOf(waiting);
@@ -43,6 +44,7 @@ final class JournalGate {
     }
 
     private void await(MonoSink<Void> sink) {
+        assert loop.isWithin();
         if (isClosed) {
             waiting.add(sink);
             sink.onCancel(() -> loop.run(() -> waiting.remove(sink)));

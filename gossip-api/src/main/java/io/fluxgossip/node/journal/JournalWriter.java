@@ -25,8 +25,7 @@ import reactor.util.Loggers;
 
 /**
  * Writes the entries of one open durable topic to the node's journal, the log of records in its {@link Storage}. The
- * storage works asynchronously, so a slow disk delays only the callers that wait for it. Used within the loop, unless a
- * method says otherwise.
+ * storage works asynchronously, so a slow disk delays only the callers that wait for it.
  *
  * <p><b>Batches.</b> Updates are not queued. A {@link JournalCursor} knows what the journal lacks, and creates the next
  * <i>piece</i> from the replica when the previous one is stored. Each piece becomes one record. A <i>batch</i> is a
@@ -160,6 +159,7 @@ public final class JournalWriter {
 
     /** Continues the generation from which the topic was restored, so that only later changes are written. */
     public void continueRestoredGeneration(long restoredGeneration, long restoredBytes) {
+        assert loop.isWithin();
         generation = restoredGeneration;
         generationBytes = restoredBytes;
         isGenerationComplete = true;
@@ -172,6 +172,7 @@ public final class JournalWriter {
      * last changes, or has failed to, this one writes the whole topic as the next generation.
      */
     public void startAfter(FinalState previous) {
+        assert loop.isWithin();
         generation = previous.generation + 1;
         olderGenerationsBytes = previous.bytes;
         isPreviousWriterDone = false;
@@ -181,11 +182,13 @@ public final class JournalWriter {
 
     /** Passes updates of the topic to the cursor. Nothing is written before the next {@link #writeIfDue}. */
     public void onUpdates(List<Update> updates) {
+        assert loop.isWithin();
         changeCursor.recordRemovals(updates);
     }
 
     /** Completes the sink when all writes so far are stored. Fails it if the storage fails, or is failing already. */
     public void awaitStored(MonoSink<Void> sink) {
+        assert loop.isWithin();
         if (failure == null) {
             nextBatchWaiters.add(sink);
             writeIfDue();
@@ -199,6 +202,7 @@ public final class JournalWriter {
      * turns of the loop that may have changed the topic, and after each stored piece.
      */
     public void writeIfDue() {
+        assert loop.isWithin();
         totalBytes = olderGenerationsBytes + generationBytes;
         gate.setClosed(needsBackpressure());
         boolean canWrite = !isAppending && !isWriteScheduled && !isFinished && isPreviousWriterDone;
@@ -224,6 +228,7 @@ public final class JournalWriter {
 
     /** Returns a new cursor that reads the whole replica, from which a closed topic can be opened again. */
     public JournalCursor newCursor() {
+        assert loop.isWithin();
         return changeCursor.newCursorFromStart();
     }
 
@@ -321,6 +326,7 @@ public final class JournalWriter {
      * @param size bytes of the record; 0 if the piece was skipped
      */
     private void onChangesStored(State piece, int size) {
+        assert loop.isWithin();
         generationBytes += size;
         changeCursor.onPieceStored();
         List<MonoSink<Void>> satisfied = currentBatchWaiters;
@@ -385,6 +391,7 @@ public final class JournalWriter {
 
     /** Fails the waiting callers, and starts over: after a pause, a new cursor writes all entries again. */
     private void onFailure(Throwable cause) {
+        assert loop.isWithin();
         if (isFinished) {
             return;
         }
@@ -442,6 +449,7 @@ public final class JournalWriter {
      * when the topic accepts no more writes. A rewrite in progress is abandoned, and the older generations remain.
      */
     public FinalState finish() {
+        assert loop.isWithin();
         isFinished = true;
         gate.setClosed(false);
         List<MonoSink<Void>> waiters = removeAllWaiters();

@@ -85,8 +85,9 @@ public final class Delivery implements Scheduler {
                 new ThrottledLog(() -> timers.now(TimeUnit.MILLISECONDS), line -> LOG.warn("{}: {}", node, line));
     }
 
-    /** Wakes threads for the work that the turn has queued. Called within the loop. */
+    /** Wakes threads for the work that the turn has queued. */
     void onTurnEnded() {
+        assert loop.isRunByCurrentThread();
         subscriberThreads.wake();
         resultThreads.wake();
     }

@@ -71,7 +71,7 @@ public final class Loop {
 
     private volatile boolean closed;
 
-    /** Whether a task has requested a status check since the last one. Used within the loop. */
+    /** Whether a task has requested a status check since the last one. */
     private boolean isStatusCheckDue;
 
     /** Whether the node still accepts writes of the application. */
@@ -155,8 +155,19 @@ public final class Loop {
         return closed;
     }
 
-    /** Makes {@link #checkWritable} fail from here on, because the node is leaving. Called within the loop. */
+    /** Returns whether the calling thread is running this loop. Methods that use the state of the loop assert it. */
+    public boolean isWithin() {
+        return serialLoop.isRunByCurrentThread();
+    }
+
+    /** Throws the first failed assertion of a task. The loop has only logged it, as it does with every failure. */
+    public void rethrowFailedAssertion() {
+        serialLoop.rethrowFailedAssertion();
+    }
+
+    /** Makes {@link #checkWritable} fail from here on, because the node is leaving. */
     public void stopAcceptingWrites() {
+        assert isWithin();
         writable = false;
     }
 
@@ -193,10 +204,7 @@ public final class Loop {
      * never end.
      */
     public boolean mayBlock() {
-        return !Schedulers.isInNonBlockingThread()
-                && !isVirtualTimePaused()
-                && !serialLoop.isRunByCurrentThread()
-                && !IS_EVENT_LOOP.get();
+        return !Schedulers.isInNonBlockingThread() && !isVirtualTimePaused() && !isWithin() && !IS_EVENT_LOOP.get();
     }
 
     private boolean isVirtualTimePaused() {
@@ -249,15 +257,16 @@ public final class Loop {
     }
 
     /**
-     * Requests a status check after this turn, for an update that has changed more than entries. Called within the
-     * loop.
+     * Requests a status check after this turn, for an update that has changed more than entries.
      */
     public void requestStatusCheck() {
+        assert isWithin();
         isStatusCheckDue = true;
     }
 
-    /** Returns whether a status check has been requested, and clears the request. Called within the loop. */
+    /** Returns whether a status check has been requested, and clears the request. */
     public boolean pollStatusCheck() {
+        assert isWithin();
         boolean wasDue = isStatusCheckDue;
         isStatusCheckDue = false;
         return wasDue;
@@ -277,14 +286,16 @@ public final class Loop {
         }
     }
 
-    /** Performs effects in their order. A failure is logged, and does not stop the rest. Called within the loop. */
+    /** Performs effects in their order. A failure is logged, and does not stop the rest. */
     public void perform(List<Effect> effectsToPerform) {
+        assert isWithin();
         Effect.Handler handler = Objects.requireNonNull(effectHandler, "effects have a handler before there are any");
         for (int i = 0; i < effectsToPerform.size(); i++) {
             Effect effect = effectsToPerform.get(i);
             try {
                 effect.on(handler);
             } catch (Throwable fault) {
+                serialLoop.recordIfAssertion(fault);
                 LOG.error("{} could not carry out {}; the node goes on", id, effect, fault);
             }
         }

@@ -62,6 +62,9 @@ final class SerialLoop {
     /** Whether a caller has waited in vain, and its backlog has not been processed yet. */
     private volatile boolean isStalled;
 
+    /** The first assertion that has failed in a task; null if none has. */
+    private volatile @Nullable AssertionError failedAssertion;
+
     /**
      * Creates an idle loop.
      *
@@ -181,11 +184,25 @@ final class SerialLoop {
         return tasksRun;
     }
 
-    private static void runSafely(Runnable task) {
+    private void runSafely(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error fault) {
+            recordIfAssertion(fault);
             logFailure(fault);
+        }
+    }
+
+    void recordIfAssertion(Throwable fault) {
+        if (fault instanceof AssertionError assertion && failedAssertion == null) {
+            failedAssertion = assertion;
+        }
+    }
+
+    void rethrowFailedAssertion() {
+        AssertionError first = failedAssertion;
+        if (first != null) {
+            throw first;
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Runs inquiries for the parts of a node that wait for them: readiness, handover, converged states and
  * acknowledgements. An {@link Inquiry} compares the whole state of a topic with that of a member, and shows either that
  * the member holds all that this node holds, or the reverse. The core performs it, and reports a {@link Receipt} for
- * each member. Used within the loop, unless a method says otherwise.
+ * each member.
  *
  * <p>Each caller has a {@link Waiter}. Callers with the same topic and direction share the messages of the core. A
  * result that was determined before a caller arrived is too old for it, so each caller draws a <i>ticket</i>, an
@@ -56,6 +56,7 @@ public final class Inquiries {
 
     /** Passes a result of the core to the waiters that wait for this member, unless it is too old for them. */
     public void onResult(Effect.Inquired result) {
+        assert loop.isWithin();
         Subject subject = new Subject(result.topic(), result.inquiry());
         for (Waiter waiter : List.copyOf(waiters.getOrDefault(subject, Set.of()))) {
             boolean isTooOld = result.ticket() < waiter.ticket;
@@ -72,6 +73,7 @@ public final class Inquiries {
 
     /** Asks a member again that is up after a change, since the core discards its questions to a member that fails. */
     public void onMemberChanged(Member member) {
+        assert loop.isWithin();
         if (member.isPresent()) {
             waiters.values().stream()
                     .flatMap(Set::stream)
@@ -97,6 +99,7 @@ public final class Inquiries {
 
         /** Sets the members to wait for. New ones are asked, and those that remain keep their results. */
         public void setMembers(Collection<NodeId> members) {
+            assert loop.isWithin();
             receipts.keySet().retainAll(new HashSet<>(members));
             List<NodeId> added = members.stream()
                     .filter(member -> !receipts.containsKey(member))
@@ -113,6 +116,7 @@ public final class Inquiries {
 
         /** Sets the result for a member that is known from elsewhere, so that {@link #setMembers} does not ask it. */
         public void assume(NodeId member, Receipt receipt) {
+            assert loop.isWithin();
             receipts.put(member, receipt);
         }
 
@@ -141,6 +145,7 @@ public final class Inquiries {
 
         /** Stops waiting. The core stops the inquiry when no waiter with the same topic and direction is left. */
         public void close() {
+            assert loop.isWithin();
             isClosed = true;
             Set<Waiter> subjectWaiters = waiters.get(subject);
             boolean wasLastWaiter = subjectWaiters != null && subjectWaiters.remove(this) && subjectWaiters.isEmpty();

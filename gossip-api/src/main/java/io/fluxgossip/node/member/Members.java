@@ -28,9 +28,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The node's table of the other members, by name, as the core last reported them. It implements {@link
- * GossipNode#members()}, and lets the other parts of the node read the membership without entering the loop. Written
- * within the loop, read from any thread.
+ * The node's table of the other members, by name, as the core last reported them. It implements
+ * {@link GossipNode#members()}, and lets the other parts of the node read the membership without entering the loop. Any
+ * thread may read it.
  *
  * <p>A member is <i>present</i> if it is alive or suspected. It is <i>joined</i> if it is present and belongs to a
  * cluster, unlike a starting node that is still searching for one. Members that have failed or left stay in the table
@@ -170,7 +170,7 @@ public final class Members {
         return phases.get(member.name()) == Phase.LEAVING;
     }
 
-    /** Records that this node belongs to a cluster, which makes all present members joined. Called within the loop. */
+    /** Records that this node belongs to a cluster, which makes all present members joined. */
     public void onLocalNodeJoined() {
         hasLocalNodeJoined = true;
         census = countMembers();

@@ -18,7 +18,7 @@ import reactor.core.publisher.BaseSubscriber;
 /**
  * The streams that this node requests over one connection. It opens them no faster, and no more at once, than a {@link
  * Session} admits on the other side; further ones wait. Their number is bounded, since the core opens at most three for
- * each topic. Used within the loop, except for the callbacks of a stream.
+ * each topic.
  */
 final class Downloads {
 
@@ -57,11 +57,13 @@ final class Downloads {
     }
 
     void add(Message.Request request) {
+        assert loop.isWithin();
         waiting.add(request);
         openWaiting();
     }
 
     private void openWaiting() {
+        assert loop.isWithin();
         while (openCount < MAX_OPEN && !waiting.isEmpty() && !isRetryScheduled) {
             Message.Request request = waiting.iterator().next();
             if (!isWanted(request)) {
@@ -124,6 +126,7 @@ final class Downloads {
         }
 
         private void apply(Message.Piece piece) {
+            assert loop.isWithin();
             if (!piece.topic().equals(request.topic())) {
                 traffic.refused("a piece of topic '" + piece.topic() + "' where one of '" + request.topic()
                         + "' was asked for, from " + session.peer());
@@ -161,6 +164,7 @@ final class Downloads {
 
         /** Ends the stream. If it is broken, the core requests the rest later. */
         private void end(boolean isBroken) {
+            assert loop.isWithin();
             if (!hasEnded) {
                 hasEnded = true;
                 cancel();

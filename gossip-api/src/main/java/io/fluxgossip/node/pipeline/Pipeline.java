@@ -67,10 +67,10 @@ public final class Pipeline implements Effect.Handler {
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
 
-    /** The receiver of the updates of each open topic. Used within the loop. */
+    /** The receiver of the updates of each open topic. */
     private final Map<String, Consumer<List<Update>>> updateListeners = new HashMap<>();
 
-    /** The streams of each connection that has had one. Used within the loop. */
+    /** The streams of each connection that has had one. */
     private final Map<Session, Downloads> downloads = new HashMap<>();
 
     /** Receives the effects that only inform the node, such as a change of a member. Null until {@link #begin}. */
@@ -204,10 +204,10 @@ public final class Pipeline implements Effect.Handler {
         }
 
         /**
-         * Applies writes up to the first one that is refused, and returns their number and the refusal, if any. Called
-         * within the loop.
+         * Applies writes up to the first one that is refused, and returns their number and the refusal, if any.
          */
         public AllWritten applyAll(List<PendingWrite> batch) {
+            assert loop.isWithin();
             AllWritten written = core.write(loop.now(), topic, batch);
             loop.perform(written.effects());
             return written;
@@ -321,7 +321,7 @@ public final class Pipeline implements Effect.Handler {
         }
     }
 
-    // Out: the effects of the core, within the loop
+    // Out: the effects of the core
 
     /** Sends a message without an answer (fire-and-forget). */
     @Override
@@ -355,6 +355,7 @@ public final class Pipeline implements Effect.Handler {
     }
 
     private Downloads downloadsOf(Session session) {
+        assert loop.isWithin();
         Downloads existing = downloads.get(session);
         if (existing != null) {
             return existing;
@@ -376,19 +377,22 @@ public final class Pipeline implements Effect.Handler {
     /** Passes updates to the change streams and the journal of their topic. The store already contains them. */
     @Override
     public void changed(Effect.Changed changed) {
+        assert loop.isWithin();
         Consumer<List<Update>> updateListener = updateListeners.get(changed.topic());
         if (updateListener != null) {
             updateListener.accept(changed.updates());
         }
     }
 
-    /** Sets the receiver of the updates of a topic that is being opened. Called within the loop. */
+    /** Sets the receiver of the updates of a topic that is being opened. */
     public void setUpdateListener(String topic, Consumer<List<Update>> updateListener) {
+        assert loop.isWithin();
         updateListeners.put(topic, updateListener);
     }
 
-    /** Removes the receiver of the updates of a topic that is closed. Called within the loop. */
+    /** Removes the receiver of the updates of a topic that is closed. */
     public void removeUpdateListener(String topic) {
+        assert loop.isWithin();
         updateListeners.remove(topic);
     }
 

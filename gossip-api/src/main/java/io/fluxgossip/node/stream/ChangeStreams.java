@@ -151,7 +151,7 @@ public final class ChangeStreams<K, V> {
         });
     }
 
-    /** Notifies the subscribers of the updated keys. Called within the loop, when the store contains the updates. */
+    /** Notifies the subscribers of the updated keys. Called when the store contains the updates. */
     public void changed(List<Update> updates) {
         for (int i = 0; i < updates.size(); i++) {
             Update update = updates.get(i);

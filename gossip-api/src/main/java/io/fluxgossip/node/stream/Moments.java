@@ -95,9 +95,10 @@ public final class Moments {
 
     /**
      * Records updates that the store already contains, and wakes the subscribers. An empty list means that only the
-     * digest has advanced. Called within the loop.
+     * digest has advanced.
      */
     public void changed(List<Update> newUpdates) {
+        assert loop.isWithin();
         Map<Bytes, Update> collected = pendingUpdates;
         if (collected != null) {
             newUpdates.forEach(update -> collected.put(update.key(), update));
@@ -111,9 +112,10 @@ public final class Moments {
 
     /**
      * Makes the next snapshot read the whole topic if that has entries at its opening: they were loaded from a journal,
-     * without updates. Called within the loop.
+     * without updates.
      */
     public void onTopicOpened() {
+        assert loop.isWithin();
         if (store.size() > 0) {
             pendingUpdates = null;
             changed(List.of());
@@ -141,8 +143,9 @@ public final class Moments {
         }
     }
 
-    /** Captures the state of the topic, and returns the work that builds its snapshot. Called within the loop. */
+    /** Captures the state of the topic, and returns the work that builds its snapshot. */
     private Supplier<@Nullable Moment> capture() {
+        assert loop.isWithin();
         Map<Bytes, Update> collected = pendingUpdates;
         if (subscribers.isEmpty()) {
             pendingUpdates = null;

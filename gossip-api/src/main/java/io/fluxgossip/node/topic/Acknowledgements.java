@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Collects the answers of members to the question whether they hold a single write. {@link WriteReceipts} uses it for
- * {@code whenHeldBy} and {@code explain}. A node has one instance for all topics, whose state is used within the loop.
+ * {@code whenHeldBy} and {@code explain}. A node has one instance for all topics.
  *
  * <p>The core sends the questions, and reports each answer as a {@link Receipt}. This class keeps the latest receipt of
  * each member for each waiting call, and corrects it when the member is suspected, fails, leaves or restarts.
@@ -138,6 +138,7 @@ public final class Acknowledgements {
     }
 
     private void register(Waiter waiter, Collection<Member> members, Mono<Version> heldLocally, Duration maxWait) {
+        assert loop.isWithin();
         if (loop.isClosed()) {
             waiter.sink.error(new NodeClosedException(loop.id().toString()));
             return;
@@ -205,6 +206,7 @@ public final class Acknowledgements {
 
     /** Removes a waiter. The core stops asking about a write when its last waiter is removed. */
     private void unregister(Waiter waiter) {
+        assert loop.isWithin();
         waiter.resources.dispose();
         List<Waiter> waiters = waitersByWrite.get(waiter.write);
         boolean wasLastWaiter = waiters != null && waiters.remove(waiter) && waiters.isEmpty();
@@ -216,6 +218,7 @@ public final class Acknowledgements {
 
     /** Passes the answer of a member to the calls that wait for that write. */
     public void onReceipt(Effect.Received answer) {
+        assert loop.isWithin();
         List.copyOf(waitersByWrite.getOrDefault(new Write(answer.topic(), answer.version()), List.of()))
                 .forEach(waiter -> waiter.updateReceipt(answer.member(), answer.receipt()));
     }
@@ -227,6 +230,7 @@ public final class Acknowledgements {
 
     /** Corrects the receipts of a member that is suspected, has recovered, or has failed, left or restarted. */
     public void onMemberChanged(Member member) {
+        assert loop.isWithin();
         for (Waiter waiter : allWaiters()) {
             for (Map.Entry<NodeId, Receipt> receipt : new TreeMap<>(waiter.receipts).entrySet()) {
                 NodeId asked = receipt.getKey();
@@ -250,6 +254,7 @@ public final class Acknowledgements {
 
     /** Fails all waiting calls, because the node is closed. */
     public void close() {
+        assert loop.isWithin();
         List<Waiter> remaining = allWaiters();
         waitersByWrite.clear();
         remaining.forEach(

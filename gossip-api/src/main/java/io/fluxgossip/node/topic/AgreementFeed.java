@@ -52,10 +52,10 @@ public final class AgreementFeed {
     /** The latest report of the core; null without subscribers, and until the core has first reported. */
     private volatile @Nullable Report latestReport;
 
-    /** The subscription that requests confirmations, one at a time. Used within the loop. */
+    /** The subscription that requests confirmations, one at a time. */
     private Disposable confirmations = Disposables.disposed();
 
-    /** Whether {@link #refresh} is scheduled. Used within the loop. */
+    /** Whether {@link #refresh} is scheduled. */
     private boolean isRefreshScheduled;
 
     /**
@@ -138,13 +138,15 @@ public final class AgreementFeed {
                 quorums.pauseBetweenInquiries());
     }
 
-    /** Records a change of the topic, which the members have yet to confirm. Called within the loop. */
+    /** Records a change of the topic, which the members have yet to confirm. */
     void onTopicChanged() {
+        assert loop.isWithin();
         lag.onChange();
     }
 
-    /** Passes counts of the core to the subscribers. Called within the loop. */
+    /** Passes counts of the core to the subscribers. */
     void publish(Effect.Agreed counts) {
+        assert loop.isWithin();
         latestReport = new Report(counts, loop.now());
         subscribers.notifyChanged();
         if (!isRefreshScheduled) {
@@ -155,6 +157,7 @@ public final class AgreementFeed {
 
     /** Emits the latest counts again with the current lag, unless all members agree. */
     private void refresh() {
+        assert loop.isWithin();
         isRefreshScheduled = false;
         Report report = latestReport;
         if (report == null || inlet.isClosed()) {

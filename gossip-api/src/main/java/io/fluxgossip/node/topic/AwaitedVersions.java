@@ -18,7 +18,7 @@ import reactor.core.publisher.MonoSink;
 
 /**
  * The calls that wait until a write of a given version has reached this node; the first step of {@code Topic.await}. A
- * node has one instance for all topics, whose state is used within the loop.
+ * node has one instance for all topics.
  *
  * <p>A write is <i>reached</i> when this node knows it, or the watermark of its history has passed it. The watermark is
  * the timestamp up to which this node knows all writes of a history. A reached write need not have arrived: it may have
@@ -60,6 +60,7 @@ public final class AwaitedVersions {
     }
 
     private void register(History history, Version version, MonoSink<Boolean> sink) {
+        assert loop.isWithin();
         if (history.hasReached(version.timestamp())) {
             sink.success(hasArrived(history, version));
         } else if (loop.isClosed()) {
@@ -86,6 +87,7 @@ public final class AwaitedVersions {
     }
 
     private void unregister(History history, Version version, MonoSink<Boolean> sink) {
+        assert loop.isWithin();
         waiting.computeIfPresent(history, (same, byTimestamp) -> {
             byTimestamp.computeIfPresent(
                     version.timestamp(), (timestamp, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
@@ -98,6 +100,7 @@ public final class AwaitedVersions {
      * that is not reached. Called after each turn of the loop.
      */
     public void completeReached() {
+        assert loop.isWithin();
         if (waiting.isEmpty()) {
             return;
         }
@@ -119,6 +122,7 @@ public final class AwaitedVersions {
 
     /** Fails all waiting calls, because the node is closed. */
     public void close() {
+        assert loop.isWithin();
         List<MonoSink<Boolean>> remaining = waiting.values().stream()
                 .flatMap(sinks -> sinks.values().stream())
                 .flatMap(Set::stream)

@@ -95,8 +95,9 @@ final class ConvergedStates {
         }
     }
 
-    /** Records a change of the topic, which the members have yet to confirm. Called within the loop. */
+    /** Records a change of the topic, which the members have yet to confirm. */
     void onTopicChanged() {
+        assert loop.isWithin();
         if (!feeds.isEmpty()) {
             feeds.values().forEach(feed -> feed.lag.onChange());
         }

@@ -218,8 +218,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return Objects.requireNonNull(events, "only an event topic has events");
     }
 
-    /** Releases the calls that wait until the topic is ready. Called within the loop. */
+    /** Releases the calls that wait until the topic is ready. */
     public void markReady() {
+        assert loop.isWithin();
         if (events != null) {
             events.onTopicReady();
         }
@@ -464,13 +465,15 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return Math.max(wholeTopic.lagMillis(), agreement.lagMillis());
     }
 
-    /** Passes on a member's offer to collect confirmations, or its request for them. Called within the loop. */
+    /** Passes on a member's offer to collect confirmations, or its request for them. */
     public void onAsked(Effect.Asked asked) {
+        assert loop.isWithin();
         receipts.quorums().shared().onAsked(asked);
     }
 
-    /** Passes a changed agreement to its subscribers. Called within the loop. */
+    /** Passes a changed agreement to its subscribers. */
     public void onAgreement(Effect.Agreed counts) {
+        assert loop.isWithin();
         agreement.publish(counts);
     }
 
@@ -510,9 +513,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     /**
      * Passes updates that the replica contains already to the streams. In a merging topic, updates of cells are first
-     * converted to updates of the merged keys. Called within the loop.
+     * converted to updates of the merged keys.
      */
     public void onUpdates(List<Update> updates) {
+        assert loop.isWithin();
         agreement.onTopicChanged();
         if (events != null) {
             events.onEventsChanged();
@@ -538,8 +542,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                 subscriber -> new LatestValueSubscription<>(subscriber, windowSubscribers, () -> window));
     }
 
-    /** Sets the time for which changes are collected before they are pushed. Called within the loop. */
+    /** Sets the time for which changes are collected before they are pushed. */
     public void setWindow(Duration newWindow) {
+        assert loop.isWithin();
         window = newWindow;
         windowSubscribers.notifyChanged();
     }
@@ -548,8 +553,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return window.toMillis();
     }
 
-    /** Sets the number of members that pushes cannot reach. Called within the loop. */
+    /** Sets the number of members that pushes cannot reach. */
     public void setUnreachedMembers(int members) {
+        assert loop.isWithin();
         unreachedMembers = members;
     }
 
@@ -557,8 +563,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return unreachedMembers;
     }
 
-    /** Records the mode that the core uses, and logs it if it differs from the spec. Called within the loop. */
+    /** Records the mode that the core uses, and logs it if it differs from the spec. */
     public void onModeSwitched(Mode newMode) {
+        assert loop.isWithin();
         if (!newMode.equals(spec.config().mode())) {
             LOG.info(
                     "{}: topic '{}' uses {}, since a switch overrides the {} of its spec; resetMode ends that",
@@ -605,8 +612,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         closed.fail(new TopicClosedException(name()));
     }
 
-    /** Starts the streams after the core has opened the topic. Called within the loop. */
+    /** Starts the streams after the core has opened the topic. */
     public void onOpened(Mode initialMode, DoubleSupplier duplicates) {
+        assert loop.isWithin();
         onModeSwitched(initialMode);
         setWindow(initialMode.window());
         duplicateShare = duplicates;

@@ -157,13 +157,14 @@ public final class MergedCells<K, V> {
         }));
     }
 
-    // Called within the loop
+    // Called by the topic
 
     /**
      * Merges the cells that the replica holds when the topic is opened, and starts the periodic cleanup. Returns an
      * update for each key whose merged value may have changed.
      */
     List<Update> onOpened(Replica replica) {
+        assert loop.isWithin();
         List<Update> changedKeys = topic.onOpened(loop.now(), replica.writer(), replica);
         cleanUp();
         return changedKeys;
@@ -174,6 +175,7 @@ public final class MergedCells<K, V> {
      * delete or combine old cells, and lets the cells expire whose content another cell has absorbed.
      */
     private void cleanUp() {
+        assert loop.isWithin();
         if (!inlet.isClosed()) {
             List<PendingWrite> cleanupWrites = topic.collectCleanupWrites(loop.now(), maxPropagationMillis());
             long appliedCount =
@@ -214,6 +216,7 @@ public final class MergedCells<K, V> {
      * @param needsPrevious whether the returned updates must contain the previous merged value
      */
     List<Update> mergeUpdates(List<Update> cellUpdates, boolean needsPrevious) {
+        assert loop.isWithin();
         return topic.onCellsChanged(cellUpdates, needsPrevious);
     }
 }

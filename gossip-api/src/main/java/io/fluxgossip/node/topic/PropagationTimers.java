@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 /**
  * Records two timers of a topic: how long writes of other nodes take to arrive here ({@link GossipMeter#PROPAGATION}),
  * and how long writes of this node take until all members hold them ({@link GossipMeter#HELD}). {@link LocalTopic}
- * passes it each applied entry, within the loop.
+ * passes it each applied entry.
  */
 public final class PropagationTimers {
 
@@ -53,6 +53,7 @@ public final class PropagationTimers {
 
     /** Records the age of another node's entry, or samples a local one. Samples without other members are dropped. */
     void onApplied(Entry entry) {
+        assert loop.isWithin();
         boolean isLocalWrite = entry.origin().life().equals(loop.id());
         if (!isLocalWrite) {
             arrivalTimer.record(Math.max(0, loop.now() - entry.writtenMillis()), TimeUnit.MILLISECONDS);

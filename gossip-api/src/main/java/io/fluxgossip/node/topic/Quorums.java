@@ -64,7 +64,7 @@ public final class Quorums {
     private final Joining joining;
     private final String topic;
 
-    /** The earliest time for the next warning about late members. Used within the loop. */
+    /** The earliest time for the next warning about late members. */
     private long nextWarningMillis;
 
     /** The revision of the membership at the last warning about a majority. */
@@ -175,7 +175,7 @@ public final class Quorums {
 
         /**
          * The revision of the membership from which the asked members were selected; -1 until this node knows all
-         * members. Used within the loop.
+         * members.
          */
         private int selectedRevision = -1;
 
@@ -239,6 +239,7 @@ public final class Quorums {
         }
 
         private void completeIfMet() {
+            assert loop.isWithin();
             Collection<Receipt> receipts = waiter.receipts().values();
             boolean isSelectionCurrent = selectedRevision == members.revision();
             if (isSelectionCurrent && condition.concernsAnybody(receipts.size()) && condition.isMet(receipts, 0)) {
@@ -248,6 +249,7 @@ public final class Quorums {
         }
 
         private void warnAboutLateMembers() {
+            assert loop.isWithin();
             if (loop.now() >= nextWarningMillis) {
                 nextWarningMillis = loop.now() + WARNING_PAUSE_MILLIS;
                 List<String> late = waiter.receipts().entrySet().stream()

@@ -44,7 +44,7 @@ import reactor.core.publisher.MonoSink;
  * </ol>
  *
  * <p>So safety does not depend on who collects, or on there being only one collector. If the collector is late or gone,
- * or sees other members, all members remain to be asked. Used within the loop, except for {@link #collect}.
+ * or sees other members, all members remain to be asked.
  */
 public final class SharedInquiries {
 
@@ -142,6 +142,7 @@ public final class SharedInquiries {
     }
 
     private void askCollector(MonoSink<Map<NodeId, Receipt>> sink, Disposable.Composite resources) {
+        assert loop.isWithin();
         offers.removeIf(member -> !isAvailable(member));
         NodeId collector = offers.stream()
                 .filter(member -> rank(member) > rank(loop.id()))
@@ -204,6 +205,7 @@ public final class SharedInquiries {
 
     /** Handles a member's offer to collect, or its request for a collection. */
     void onAsked(Effect.Asked asked) {
+        assert loop.isWithin();
         NodeId member = asked.request().origin();
         if (asked.request().collection() == 0) {
             if (isAvailable(member) && !members.isObserver(member) && offers.add(member)) {
@@ -244,6 +246,7 @@ public final class SharedInquiries {
 
     /** Called when no pause is in progress. */
     private void startRoundIfRequested() {
+        assert loop.isWithin();
         currentRound = null;
         requests.entrySet().removeIf(request -> request.getValue().round != null && !isAvailable(request.getKey()));
         List<Request> waiting = requests.values().stream()

@@ -150,12 +150,12 @@ final class WholeTopicReader<K, V> {
         return stream.doFirst(subscriberCount::incrementAndGet).doFinally(signal -> subscriberCount.decrementAndGet());
     }
 
-    /** Called within the loop when the core has opened the topic. */
+    /** Called when the core has opened the topic. */
     void onOpened() {
         moments.onTopicOpened();
     }
 
-    /** Passes updates that the store contains already to the streams. Called within the loop. */
+    /** Passes updates that the store contains already to the streams. */
     void onUpdates(List<Update> updates) {
         convergedStates.onTopicChanged();
         moments.changed(updates);

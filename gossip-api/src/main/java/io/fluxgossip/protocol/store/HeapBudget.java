@@ -144,8 +144,13 @@ public final class HeapBudget {
             mergedKeys = count;
         }
 
+        /** Returns the bytes that are charged for entries. */
+        long entryBytes() {
+            return topicBytes - mergedKeys * scaled(MERGED_KEY_BYTES);
+        }
+
         /** Tombstones are not charged: {@code maxTombstones} limits them, and a delete should make room at once. */
-        private long chargeFor(@Nullable Entry entry) {
+        long chargeFor(@Nullable Entry entry) {
             if (entry == null || entry.isTombstone()) {
                 return 0;
             }

@@ -363,6 +363,10 @@ final class Histories {
         return historiesWithRefusals > 0;
     }
 
+    int historiesWithRefusals() {
+        return historiesWithRefusals;
+    }
+
     long newestRefusedTimestamp() {
         return newestRefusedTimestamp;
     }

@@ -87,6 +87,16 @@ public final class Replica implements Store {
         return keyIndex;
     }
 
+    /**
+     * Checks that both indexes hold the same writes, and that sums, counts and the heap account match them. This reads
+     * every entry.
+     *
+     * @throws AssertionError if they do not
+     */
+    public void checkConsistency() {
+        Consistency.check(keyIndex);
+    }
+
     /** Returns the total size of the keys and values of all entries. */
     public long bytes() {
         return keyIndex.bytes();

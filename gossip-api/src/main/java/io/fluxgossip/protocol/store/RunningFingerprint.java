@@ -63,6 +63,10 @@ final class RunningFingerprint {
         return stateSum;
     }
 
+    long digestSum() {
+        return digestSum;
+    }
+
     /** Returns the current fingerprint, and lets the listener run again at the next change. */
     Fingerprint get() {
         isListenerNotified = false;
