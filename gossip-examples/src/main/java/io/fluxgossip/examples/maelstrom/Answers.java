@@ -10,14 +10,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** The answers to one peer on one connection. */
+/** Answers the requests that a peer sends over one connection. */
 final class Answers {
 
     private final Outbox outbox;
     private final Scheduler timers;
     private final Transport.Traffic traffic;
 
-    /** Answers that have more pieces, by the number of the question. */
+    /** Answers that have more pieces to send, by the number of the request. */
     private final Map<Long, Pieces> open = new ConcurrentHashMap<>();
 
     Answers(Outbox outbox, Scheduler timers, Transport.Traffic traffic) {
@@ -46,7 +46,7 @@ final class Answers {
         begun.next(question);
     }
 
-    /** The peer wants the next piece of an answer; there is none if it has asked too late. */
+    /** Sends the next piece of an answer, or the end marker if the answer is complete or has timed out. */
     void more(Letter question) {
         Pieces pieces = open.get(question.moreOf());
         if (pieces == null) {
@@ -61,13 +61,13 @@ final class Answers {
         outbox.answer(question, new Frame.Refusal(reason));
     }
 
-    /** What a peer may know of a fault here. */
+    /** Turns an error into a refusal. Only the message of a {@link GossipException} is disclosed to the peer. */
     private static Frame refusal(Throwable fault) {
         return new Frame.Refusal(
                 fault instanceof GossipException known ? known.getMessage() : "an error of the answering node");
     }
 
-    /** Nobody is there any more to be answered. */
+    /** Cancels all unfinished answers, because the connection is closed. */
     void end() {
         open.values().forEach(Pieces::cancel);
     }

@@ -8,7 +8,7 @@ import io.fluxgossip.model.Reconciliation;
 /** The settings that decide how updates of the topic travel. */
 public record Conduct(Mode mode, Dissemination dissemination, Reconciliation reconciliation) {
 
-    /** This topic, with updates that travel so. */
+    /** Applies these settings to the spec of a topic. */
     <S extends TopicSettings<S>> S of(S topic) {
         return topic.mode(mode).dissemination(dissemination).reconciliation(reconciliation);
     }

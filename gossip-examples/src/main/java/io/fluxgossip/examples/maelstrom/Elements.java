@@ -20,8 +20,8 @@ final class Elements implements Service {
     private final Vocabulary words;
 
     /**
-     * How clients call what they do: the request that adds, the element in it, and all elements in the answer to a
-     * read.
+     * The names that a workload uses: the type of the request that adds, its field with the element, and the field with
+     * all elements in the answer to a read.
      */
     record Vocabulary(String add, String element, String all) {}
 
@@ -42,11 +42,11 @@ final class Elements implements Service {
         return type.equals("read") ? read() : Mono.error(Service.unknown(type));
     }
 
-    /** An element that is here already is on its way to everyone, so nothing is written again. */
+    /** Adds an element, unless this node already holds it: the earlier write will reach all nodes. */
     private Mono<Void> add(JsonNode request) {
         JsonNode element = request.get(words.element());
         if (element == null) {
-            return Mono.error(Service.malformed("what to " + words.add() + " is missing: " + words.element()));
+            return Mono.error(Service.malformed("the request " + words.add() + " has no field " + words.element()));
         }
         String text = Json.write(element);
         return topic.contains(KEY, text) ? Mono.empty() : topic.add(KEY, text).then();

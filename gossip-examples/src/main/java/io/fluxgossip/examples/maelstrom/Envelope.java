@@ -7,14 +7,15 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * One line of Maelstrom: a message with its sender and receiver.
  *
- * @param body what is said, of whatever shape; mutable, so whoever sends it gives it away
+ * @param body any JSON; it is not copied, so the sender must not modify it afterwards
  */
 record Envelope(String src, String dest, JsonNode body) {
 
     /**
      * Reads a line.
      *
-     * @throws IllegalArgumentException if it does not say who sent it to whom, so that nobody could be answered
+     * @throws IllegalArgumentException if the line is not JSON or lacks {@code src} or {@code dest}, so that no error
+     *     can be sent back
      */
     static Envelope parse(String line) {
         JsonNode envelope = read(line);
@@ -34,7 +35,7 @@ record Envelope(String src, String dest, JsonNode body) {
         }
     }
 
-    /** What kind of message it is; empty if it does not say. */
+    /** Returns the type of the message, or an empty string if it has none. */
     String type() {
         return body.path("type").stringValue("");
     }
@@ -44,7 +45,7 @@ record Envelope(String src, String dest, JsonNode body) {
         return body.path("msg_id").isIntegralNumber();
     }
 
-    /** The answer to this question. */
+    /** Creates the answer to this request. */
     Envelope answer(String type, ObjectNode content) {
         return new Envelope(
                 /* src= */ dest, /* dest= */ src, content.put("type", type).set("in_reply_to", body.path("msg_id")));

@@ -4,15 +4,15 @@ import io.fluxgossip.model.GossipException;
 
 /** The error codes of Maelstrom that this node sends to clients. */
 enum ErrorCode {
-    /** Nobody here does such a thing. */
+    /** The type of the request is not supported. */
     NOT_SUPPORTED(10),
-    /** It did not happen, and may if asked again. */
+    /** The request had no effect, and may succeed if it is retried. */
     TEMPORARILY_UNAVAILABLE(11),
-    /** It did not happen, since it makes no sense. */
+    /** The request is invalid, and had no effect. */
     MALFORMED_REQUEST(12),
-    /** It may have happened. */
+    /** The request failed, but may have had an effect. */
     CRASH(13),
-    /** It did not happen. */
+    /** The request failed, and had no effect. */
     ABORT(14);
 
     private final int number;
@@ -21,7 +21,7 @@ enum ErrorCode {
         this.number = number;
     }
 
-    /** What a failure of the node or of a request means to the client. */
+    /** Returns the code that the client receives for a failure. */
     static ErrorCode of(Throwable failure) {
         if (failure instanceof RequestRefusedException refused) {
             return refused.code();

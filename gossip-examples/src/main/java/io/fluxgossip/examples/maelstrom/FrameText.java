@@ -16,7 +16,7 @@ import java.util.Base64;
 record FrameText(Transport.Traffic traffic, Origins origins, int maxMessageBytes) {
 
     /**
-     * A frame as text.
+     * Encodes a frame.
      *
      * @throws UnansweredException if it is too large for the peer
      */
@@ -36,9 +36,9 @@ record FrameText(Transport.Traffic traffic, Origins origins, int maxMessageBytes
     }
 
     /**
-     * The frame in a letter.
+     * Decodes the frame in a letter.
      *
-     * @throws UnansweredException if there is none
+     * @throws UnansweredException if the letter contains no valid frame
      */
     Frame read(Letter letter) {
         try {

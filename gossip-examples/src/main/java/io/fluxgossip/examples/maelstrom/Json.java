@@ -25,13 +25,13 @@ final class Json {
     /**
      * Reads one value.
      *
-     * @throws tools.jackson.core.JacksonException if the text is none, or more than one
+     * @throws tools.jackson.core.JacksonException if the text is not exactly one JSON value
      */
     static JsonNode read(String text) {
         return MAPPER.readTree(text);
     }
 
-    /** On one line. */
+    /** Serializes a value on one line. */
     static String write(JsonNode value) {
         return MAPPER.writeValueAsString(value);
     }

@@ -8,21 +8,21 @@ import tools.jackson.databind.JsonNode;
  * A message between two nodes on one connection.
  *
  * @param src the name of the node that sent it
- * @param link the name that its dialler gave the link; answers name none
+ * @param link the name of the connection, chosen by the node that opened it; empty in answers
  */
 record Letter(String src, Kind kind, String link, JsonNode body) {
 
-    /** The sorts of letters, by the type of their bodies. */
+    /** The kinds of letter, each with the {@code type} in its body. */
     enum Kind {
-        /** Wants no answer. */
+        /** A message without an answer. */
         NOTICE("gossip"),
-        /** Wants an answer. */
+        /** A request. */
         QUESTION("gossip_ask"),
-        /** Wants the next piece of an answer that comes in pieces. */
+        /** A request for the next piece of an answer. */
         MORE("gossip_more"),
-        /** Is an answer, or one piece of it. */
+        /** An answer, or one piece of it. */
         ANSWER("gossip_ok"),
-        /** The link is no more. */
+        /** The connection is closed. */
         CLOSE("gossip_close");
 
         private final String type;
@@ -36,7 +36,7 @@ record Letter(String src, Kind kind, String link, JsonNode body) {
         }
     }
 
-    /** The letter in a message; empty if there is none, and the message is that of a client. */
+    /** Returns the letter in a message, or empty if the message is from a client. */
     static Optional<Letter> in(Envelope message) {
         JsonNode body = message.body();
         return Stream.of(Kind.values())
@@ -45,22 +45,22 @@ record Letter(String src, Kind kind, String link, JsonNode body) {
                 .map(kind -> new Letter(message.src(), kind, body.path("link").stringValue(""), body));
     }
 
-    /** Its number among the questions of its sender. */
+    /** The number of this request, unique for its sender. */
     long number() {
         return body.path("msg_id").asLong(0);
     }
 
-    /** The number of the question that this answers. */
+    /** The number of the request that this letter answers. */
     long inReplyTo() {
         return body.path("in_reply_to").asLong(0);
     }
 
-    /** The number of the question whose answer this wants more of. */
+    /** The number of the original request whose next piece this letter requests. */
     long moreOf() {
         return body.path("of").asLong(0);
     }
 
-    /** The frame as text; empty if there is none, since all pieces were sent. */
+    /** The frame in Base64; empty in the answer that marks the end of the pieces. */
     String frame() {
         return body.path("frame").stringValue("");
     }

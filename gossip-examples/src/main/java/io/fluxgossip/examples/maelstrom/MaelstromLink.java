@@ -11,7 +11,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** A connection between two nodes. It is only a name that both write on their messages. */
+/**
+ * A connection between two nodes. Maelstrom has no connections, so it is only a name that both nodes put into their
+ * messages.
+ */
 final class MaelstromLink implements Transport.Connection {
 
     private final String name;
@@ -40,26 +43,26 @@ final class MaelstromLink implements Transport.Connection {
         return dest;
     }
 
-    /** Both have said hello. */
+    /** Completes the handshake, after both nodes have sent their hello. */
     MaelstromLink established(Hello hello, Transport.Host host) {
         handshake.done(hello, this, host);
         return this;
     }
 
-    // What the peer sends
+    // Incoming messages
 
-    /** A letter that is no answer. */
-    void heard(Letter letter) {
+    /** Handles a letter from the peer. Answers go to {@link Questions} instead. */
+    void receive(Letter letter) {
         switch (letter.kind()) {
-            case NOTICE -> told(letter);
-            case QUESTION -> asked(letter);
+            case NOTICE -> onNotice(letter);
+            case QUESTION -> onRequest(letter);
             case MORE -> answers.more(letter);
             case CLOSE -> end();
             case ANSWER -> throw new IllegalArgumentException("unexpected message: answer without a request");
         }
     }
 
-    private void told(Letter letter) {
+    private void onNotice(Letter letter) {
         Frame frame = switchboard.frames().read(letter);
         Transport.Inbound node = handshake.inbound();
         if (node == null || !(frame instanceof Frame.Tell tell) || !(tell.message() instanceof Message.Notice notice)) {
@@ -68,7 +71,7 @@ final class MaelstromLink implements Transport.Connection {
         node.receive(notice, () -> {});
     }
 
-    private void asked(Letter letter) {
+    private void onRequest(Letter letter) {
         Transport.Inbound node = handshake.inbound();
         if (node == null) {
             answers.refuse(letter, "the first thing to say is hello");
@@ -89,10 +92,10 @@ final class MaelstromLink implements Transport.Connection {
         return outbound;
     }
 
-    /** A line is written when this returns, so that there is room for the next one. */
+    /** Writes the message before returning, so the connection is immediately ready for the next one. */
     @Override
     public void send(Message.Notice notice) {
-        switchboard.outbox().tell(dest, name, notice);
+        switchboard.outbox().sendNotice(dest, name, notice);
         handshake.ready();
     }
 
@@ -110,28 +113,28 @@ final class MaelstromLink implements Transport.Connection {
 
     /** Emits the answer, or fails if there is none. */
     Mono<Frame> ask(Frame question) {
-        return asked(number -> switchboard.outbox().ask(dest, name, number, question))
+        return request(number -> switchboard.outbox().ask(dest, name, number, question))
                 .map(switchboard.frames()::read);
     }
 
     /**
-     * The pieces of an answer: the next one is asked for when the one before has come, so that one is waiting at most.
+     * Emits the pieces of an answer. Requests each after the previous one has arrived, so at most one is in transit.
      */
     private Flux<Frame> askInPieces(Frame question) {
         return Flux.defer(() -> {
             AtomicLong first = new AtomicLong();
-            Mono<Letter> begin = asked(number -> {
+            Mono<Letter> begin = request(number -> {
                 first.set(number);
                 switchboard.outbox().ask(dest, name, number, question);
             });
-            Mono<Letter> next = asked(number -> switchboard.outbox().askForMore(dest, name, number, first.get()));
+            Mono<Letter> next = request(number -> switchboard.outbox().askForMore(dest, name, number, first.get()));
             return begin.concatWith(next.repeat())
                     .takeWhile(piece -> !piece.frame().isEmpty())
                     .map(switchboard.frames()::read);
         });
     }
 
-    private Mono<Letter> asked(LongConsumer send) {
+    private Mono<Letter> request(LongConsumer send) {
         return switchboard
                 .questions()
                 .ask(dest, send)
@@ -149,7 +152,7 @@ final class MaelstromLink implements Transport.Connection {
                         : "it answered with an unexpected type of frame");
     }
 
-    /** What was given is written already. */
+    /** Closes at once, since there are no buffered messages to flush. */
     @Override
     public void finish(String reason) {
         close(reason);
@@ -162,7 +165,7 @@ final class MaelstromLink implements Transport.Connection {
         }
     }
 
-    /** Returns whether it was open. */
+    /** Closes this end without notifying the peer, and returns whether it was open. */
     private boolean end() {
         boolean wasOpen = closed.tryEmitEmpty().isSuccess();
         if (wasOpen) {

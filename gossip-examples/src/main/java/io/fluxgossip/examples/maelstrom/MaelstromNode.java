@@ -18,21 +18,22 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A node under Maelstrom, which reads and writes lines. {@code init} starts a node of Flux Gossip, whose connections
- * are lines as well; clients read and write its only topic.
+ * A node of a Maelstrom test, which reads and writes JSON lines. The request {@code init} starts a Flux Gossip node
+ * that reaches its peers through the same lines. Clients read and write its only topic.
  *
  * <p>Input is processed line by line; output may come from any thread.
  */
 public final class MaelstromNode {
 
     /**
-     * Partitions are all that happens to the nodes of a test, and they end: nobody is in a hurry to declare a member
-     * dead, and each question about that would count as a message of the protocol.
+     * Slow failure detection. The only faults in a test are temporary partitions, so detection is not urgent, and
+     * Maelstrom counts each probe as a message of the protocol.
      */
     private static final Detection DETECTION = Detection.probing().every(Duration.ofSeconds(5));
 
     /**
-     * Nodes that all others dial when they start. Whom else to dial they learn there, so that of any two only one does.
+     * Number of nodes that serve as seeds. The others learn the remaining members from them, so that only one node of
+     * each pair opens a connection.
      */
     private static final int SEEDS = 2;
 
@@ -48,15 +49,15 @@ public final class MaelstromNode {
 
     private volatile @Nullable Running running;
 
-    /** What there is once a node has been told who it is. */
+    /** The parts that exist after {@code init}. */
     private record Running(GossipNode node, MaelstromTransport transport, Service service) {}
 
     /**
-     * A node that waits for its {@code init}.
+     * Creates a node that waits for its {@code init}.
      *
-     * @param timers give time and timers
-     * @param tuning of the node before it is started, but for its name, seeds and timers
-     * @param out takes lines, without their ends
+     * @param timers the source of time and timers
+     * @param tuning changes the spec before the node starts; its seeds, timers and {@code maxLinks} are set afterwards
+     * @param out receives each output line, without a line break
      */
     public MaelstromNode(
             Workload workload,
@@ -72,34 +73,33 @@ public final class MaelstromNode {
     }
 
     /**
-     * Takes a line. Never throws: what cannot be done is answered, or told to the log if nobody is there to be
-     * answered.
+     * Processes an input line. Never throws: a failure is sent back as an error, or logged if no answer is possible.
      */
     public void take(String line) {
         try {
-            taken(Envelope.parse(line));
-        } catch (IllegalArgumentException nobodysRequest) {
-            LOG.warn("{}", oneLine(nobodysRequest));
+            dispatch(Envelope.parse(line));
+        } catch (IllegalArgumentException malformed) {
+            LOG.warn("{}", oneLine(malformed));
         } catch (RuntimeException fault) {
-            LOG.error("a message failed, and the node goes on: {}", line, fault);
+            LOG.error("a message could not be processed, and is skipped: {}", line, fault);
         }
     }
 
-    private void taken(Envelope message) {
+    private void dispatch(Envelope message) {
         Letter.in(message)
                 .ifPresentOrElse(
-                        this::heard,
+                        this::receive,
                         () -> fulfil(message)
                                 .onErrorResume(failure -> refusal(message, failure))
                                 .subscribe(
                                         this::post, failure -> LOG.error("an answer could not be written", failure)));
     }
 
-    /** What peers say to a node that does not know who it is, they will say again. */
-    private void heard(Letter letter) {
+    /** Passes a letter to the transport. Before {@code init} it is dropped, and the peer retries. */
+    private void receive(Letter letter) {
         Running now = running;
         if (now != null) {
-            now.transport().heard(letter);
+            now.transport().receive(letter);
         }
     }
 
@@ -123,12 +123,12 @@ public final class MaelstromNode {
         }
         if (now == null) {
             return Mono.error(new RequestRefusedException(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, "this node does not know yet who it is; init must come first"));
+                    ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is not initialized; init must come first"));
         }
         return type.equals("topology") ? topology(request) : now.service().fulfil(type, request);
     }
 
-    /** Whom to push to is for the topic's own dissemination to decide. */
+    /** Acknowledges the suggested topology and ignores it: the dissemination of the topic chooses the peers. */
     private static Mono<ObjectNode> topology(JsonNode request) {
         return request.path("topology").isObject()
                 ? Mono.fromSupplier(Json::object)
@@ -142,7 +142,7 @@ public final class MaelstromNode {
             return Mono.error(Service.malformed("init must name this node, node_id, and all nodes, node_ids"));
         }
         if (running != null) {
-            return Mono.error(new RequestRefusedException(ErrorCode.ABORT, "this node was told before who it is"));
+            return Mono.error(new RequestRefusedException(ErrorCode.ABORT, "this node is already initialized"));
         }
         return start(
                         self.stringValue(),
@@ -161,7 +161,7 @@ public final class MaelstromNode {
                 .doOnNext(node -> running = new Running(node, transport, workload.serve(node, conduct)));
     }
 
-    /** The first nodes tell each other of all; a node's own name would tell it nothing. */
+    /** Returns the seeds of a node: the first {@link #SEEDS} nodes or, for one of those, the nodes before it. */
     private static Address[] seeds(String self, List<String> all) {
         return all.stream()
                 .limit(SEEDS)
@@ -188,7 +188,7 @@ public final class MaelstromNode {
         return String.valueOf(failure.getMessage()).replaceAll("\\s*[\\r\\n]+\\s*", " ");
     }
 
-    /** Ends the node, if it has begun. */
+    /** Closes the node, if it has started. */
     public void close() {
         Running now = running;
         if (now != null) {

@@ -17,7 +17,7 @@ final class MaelstromTransport implements Transport {
 
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
-    /** There are no ports; an address has one, and that of a seed must not be 0. */
+    /** A placeholder: Maelstrom has no ports, but the address of a seed needs one that is not 0. */
     private static final int PORT = 1;
 
     private final String self;
@@ -33,7 +33,7 @@ final class MaelstromTransport implements Transport {
         this.post = post;
     }
 
-    /** Where others reach a node: its name is all that Maelstrom needs. */
+    /** Returns the address of a node, whose host is its name in Maelstrom. */
     static Address addressOf(String node) {
         return new Address(node, PORT);
     }
@@ -54,11 +54,11 @@ final class MaelstromTransport implements Transport {
         });
     }
 
-    /** Another node has sent this. */
-    void heard(Letter letter) {
+    /** Handles a letter from another node. Drops it if the transport is not listening yet. */
+    void receive(Letter letter) {
         Switchboard open = switchboard;
         if (open != null) {
-            open.heard(letter);
+            open.receive(letter);
         }
     }
 }

@@ -21,8 +21,8 @@ final class Outbox {
         this.post = post;
     }
 
-    /** One that is too large is counted; an exchange will say the same thing in other words. */
-    void tell(String dest, String link, Message.Notice notice) {
+    /** Sends a notice. If it is too large, it is dropped and counted as refused; a later exchange repairs the loss. */
+    void sendNotice(String dest, String link, Message.Notice notice) {
         try {
             ObjectNode body = Json.object().put("frame", frames.write(new Frame.Tell(notice)));
             send(dest, Letter.Kind.NOTICE, body.put("link", link));
@@ -55,7 +55,7 @@ final class Outbox {
         }
     }
 
-    /** There are no more pieces. */
+    /** Answers without a frame, which marks the end of the pieces. */
     void answerThatAllIsSent(Letter question) {
         send(question.src(), Letter.Kind.ANSWER, answerTo(question));
     }

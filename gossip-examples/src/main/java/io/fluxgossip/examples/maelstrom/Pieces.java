@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.SignalType;
 import reactor.core.scheduler.Scheduler;
 
-/** An answer in pieces. Each is sent when the peer requests it, and a peer that stops is forgotten. */
+/** An answer in pieces, each sent when the peer requests it. It is cancelled after 10 seconds without a request. */
 final class Pieces extends BaseSubscriber<Frame> {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -30,12 +30,12 @@ final class Pieces extends BaseSubscriber<Frame> {
         this.ended = ended;
     }
 
-    /** Begins; {@code ended} runs when there is nothing more to ask for. */
+    /** Subscribes to the pieces. {@code ended} runs when they complete, fail or are cancelled. */
     static Pieces of(Flux<Frame> pieces, Outbox outbox, Scheduler timers, Runnable ended) {
         return pieces.subscribeWith(new Pieces(outbox, timers, ended));
     }
 
-    /** The peer asks for the next piece. */
+    /** Handles the peer's request for the next piece. */
     void next(Letter asking) {
         question.set(asking);
         timeout.update(timers.schedule(this::cancel, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
@@ -44,7 +44,7 @@ final class Pieces extends BaseSubscriber<Frame> {
 
     @Override
     protected void hookOnSubscribe(Subscription subscription) {
-        // Nothing is wanted before somebody asks.
+        // No initial demand: next() requests each piece.
     }
 
     @Override

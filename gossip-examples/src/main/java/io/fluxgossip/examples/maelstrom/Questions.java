@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
-/** Requests to peers that wait for their answers. A request fails after some time without an answer. */
+/** Pending requests to peers. A request fails after 5 seconds without an answer. */
 final class Questions {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -25,7 +25,9 @@ final class Questions {
         this.timers = timers;
     }
 
-    /** Sends a question, under the number that it is given, at each subscription. */
+    /**
+     * Sends a request for each subscription, by calling {@code send} with a new request number, and emits the answer.
+     */
     Mono<Letter> ask(String peer, LongConsumer send) {
         return Mono.<Letter>create(answer -> {
                     long number = lastNumber.incrementAndGet();
@@ -39,7 +41,7 @@ final class Questions {
                         late -> new UnansweredException(peer + " did not answer within " + LIMIT));
     }
 
-    /** An answer came; one that nobody waits for any more is dropped. */
+    /** Completes the request that this letter answers. Drops the letter if that request is no longer pending. */
     void answered(Letter answer) {
         Waiting question = waiting.get(answer.inReplyTo());
         if (question != null && question.peer().equals(answer.src())) {

@@ -10,15 +10,14 @@ interface Service {
     /**
      * Fulfils a request, when subscribed to.
      *
-     * @return emits what to answer, without the type; fails with a {@link RequestRefusedException} if the request is
-     *     not of this service, or makes no sense
+     * @return emits the body of the answer, without its type; fails with a {@link RequestRefusedException} if the
+     *     request is unsupported or invalid
      */
     Mono<ObjectNode> fulfil(String type, JsonNode request);
 
-    /** What to say to a request that no service knows. */
+    /** Returns the error for an unsupported type of request. */
     static RequestRefusedException unknown(String type) {
-        return new RequestRefusedException(
-                ErrorCode.NOT_SUPPORTED, "'" + type + "' is no request that this node knows");
+        return new RequestRefusedException(ErrorCode.NOT_SUPPORTED, "'" + type + "' is not a supported request");
     }
 
     static RequestRefusedException malformed(String why) {

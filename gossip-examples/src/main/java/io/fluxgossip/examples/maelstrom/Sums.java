@@ -15,16 +15,16 @@ final class Sums implements Service {
     private static final String KEY = "value";
 
     private final CounterTopic<String> topic;
-    private final boolean falls;
+    private final boolean allowsNegative;
 
     /**
-     * One for each node.
+     * Creates the service of one node.
      *
-     * @param falls whether a delta may be less than 0
+     * @param allowsNegative whether a delta may be less than 0
      */
-    Sums(CounterTopic<String> topic, boolean falls) {
+    Sums(CounterTopic<String> topic, boolean allowsNegative) {
         this.topic = topic;
-        this.falls = falls;
+        this.allowsNegative = allowsNegative;
     }
 
     static MergingSpec<CounterTopic<String>> spec(String name) {
@@ -41,9 +41,9 @@ final class Sums implements Service {
     }
 
     private Mono<Version> add(JsonNode delta) {
-        if (!delta.isIntegralNumber() || !delta.canConvertToLong() || (!falls && delta.longValue() < 0)) {
-            return Mono.error(
-                    Service.malformed("delta must be a whole number of 64 bits" + (falls ? "" : ", 0 or more")));
+        if (!delta.isIntegralNumber() || !delta.canConvertToLong() || (!allowsNegative && delta.longValue() < 0)) {
+            return Mono.error(Service.malformed(
+                    "delta must be a whole number of 64 bits" + (allowsNegative ? "" : ", 0 or more")));
         }
         return topic.add(KEY, delta.longValue())
                 .onErrorMap(ArithmeticException.class, wrong -> Service.malformed("the sum would be too large"));

@@ -55,10 +55,10 @@ final class Switchboard implements Transport.Listener {
 
     // Letters
 
-    /** What cannot be read or is not expected is counted, and refused if the peer waits for an answer. */
-    void heard(Letter letter) {
+    /** Handles a letter. One that is unreadable or unexpected is counted and, if it is a request, refused. */
+    void receive(Letter letter) {
         try {
-            handOn(letter);
+            dispatch(letter);
         } catch (UnansweredException unexpected) {
             host.traffic().refused(unexpected.getMessage());
             if (letter.kind() == Letter.Kind.QUESTION) {
@@ -67,27 +67,27 @@ final class Switchboard implements Transport.Listener {
         }
     }
 
-    private void handOn(Letter letter) {
+    private void dispatch(Letter letter) {
         MaelstromLink link = links.get(letter.link());
         if (letter.kind() == Letter.Kind.ANSWER) {
             questions.answered(letter);
         } else if (link != null && link.dest().equals(letter.src())) {
-            link.heard(letter);
+            link.receive(letter);
         } else if (letter.kind() == Letter.Kind.QUESTION && frames.read(letter) instanceof Frame.Greeting greeting) {
-            greeted(letter, greeting.hello());
+            onGreeting(letter, greeting.hello());
         } else if (letter.kind() != Letter.Kind.CLOSE) {
             outbox.close(letter.src(), letter.link());
         }
     }
 
-    // Hello
+    // Handshake
 
     private Hello hello() {
         return host.hello(address);
     }
 
-    /** The node learns of the link when the answer is on its way. */
-    private void greeted(Letter letter, Hello theirs) {
+    /** Accepts or refuses a new connection. The answer is sent before the node can use the connection. */
+    private void onGreeting(Letter letter, Hello theirs) {
         Optional<String> refusal = closed ? Optional.of("it is closing") : hello().refusalOf(theirs);
         if (refusal.isPresent()) {
             host.traffic().refused("connection from " + letter.src() + ": " + refusal.get());

@@ -11,7 +11,7 @@ final class UnansweredException extends GossipException {
         super(message);
     }
 
-    /** Another message may fare better. */
+    /** Returns true, since a retry may succeed. */
     @Override
     public boolean isTransient() {
         return true;

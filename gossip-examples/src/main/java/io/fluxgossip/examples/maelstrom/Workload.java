@@ -50,7 +50,7 @@ public enum Workload {
                         + Arrays.stream(values()).map(Workload::toString).collect(Collectors.joining(", "))));
     }
 
-    /** As Maelstrom calls it. */
+    /** Returns the name of the workload in Maelstrom. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
