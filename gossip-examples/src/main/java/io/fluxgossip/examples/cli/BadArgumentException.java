@@ -2,7 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import java.util.function.Supplier;
 
-/** Arguments that contradict each other. Exit status 2. */
+/** Arguments that are invalid or contradict each other. Exit status 2. */
 final class BadArgumentException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -11,10 +11,10 @@ final class BadArgumentException extends RuntimeException {
         super(message);
     }
 
-    /** What is made of arguments; whatever its maker objects to, the user has to mend. */
-    static <T> T check(Supplier<T> made) {
+    /** Builds a value from arguments, and reports an {@link IllegalArgumentException} as a bad argument. */
+    static <T> T check(Supplier<T> factory) {
         try {
-            return made.get();
+            return factory.get();
         } catch (IllegalArgumentException wrong) {
             throw new BadArgumentException(String.valueOf(wrong.getMessage()));
         }

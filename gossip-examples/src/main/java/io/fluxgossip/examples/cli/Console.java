@@ -43,7 +43,7 @@ final class Console {
     /**
      * Opens the topics.
      *
-     * @param interval of the modes that are switched to
+     * @param interval the exchange interval of a topic after its mode is switched
      */
     Console(GossipNode node, List<TextSpec> specs, Duration interval, JsonLines events) {
         this.node = node;
@@ -54,24 +54,24 @@ final class Console {
         }
     }
 
-    /** Serves a topic of events as well. */
+    /** Adds an event topic. */
     void add(ReportedEvents topic) {
         eventTopics.put(topic.name(), topic);
     }
 
-    /** Begins to tell events. */
+    /** Starts to print member events, changes and the events of event topics. */
     void follow() {
         members.follow();
         eventTopics.values().forEach(ReportedEvents::follow);
         topics.values().forEach(ReportedTopic::follow);
     }
 
-    /** Whether it was told to leave. */
+    /** Whether the node has executed the command {@code leave}. */
     boolean hasLeft() {
         return hasLeft;
     }
 
-    /** Replies to line after line until the node has left; goes on without commands if there are no more. */
+    /** Replies to each line until the node has left. At the end of the input, blocks until the node is closed. */
     void converse(InputStream commands, JsonLines replies) throws IOException {
         Utf8Lines lines = new Utf8Lines(commands);
         while (!hasLeft) {
@@ -88,10 +88,10 @@ final class Console {
         }
     }
 
-    /** Never throws: what cannot be done is a reply too. */
+    /** Executes a command and returns its reply. Never throws: a failure becomes an error reply. */
     ObjectNode replyTo(String line) {
         try {
-            return carryOut(NodeRequest.parse(line));
+            return execute(NodeRequest.parse(line));
         } catch (BadLineException | GossipException refused) {
             return error(String.valueOf(refused.getMessage()));
         } catch (RuntimeException fault) {
@@ -104,7 +104,7 @@ final class Console {
         return JsonLines.reply("error").put("message", message);
     }
 
-    private ObjectNode carryOut(NodeRequest request) {
+    private ObjectNode execute(NodeRequest request) {
         return switch (request.verb()) {
             case PUT -> put(request);
             case REMOVE -> remove(request);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The output of {@code simulate} for people: the measured curve beside that of the model, and the figures. */
+/** The default output of {@code simulate}: a text chart of the measured curve and the model, and a table. */
 final class ConvergenceReport {
 
     private static final int HEIGHT = 16;
@@ -20,7 +20,7 @@ final class ConvergenceReport {
         return title + "\n\n" + picture(convergence.curve(), model.curve()) + "\n" + figures(convergence);
     }
 
-    /** Time to the right, coverage upwards: what was measured, what the formula says, and where both meet. */
+    /** Plots the measured and the modelled coverage (y axis) over time (x axis). */
     private static String picture(List<Point> measured, List<Point> model) {
         double last = Math.max(end(measured), end(model));
         StringBuilder out = new StringBuilder();
@@ -49,7 +49,7 @@ final class ConvergenceReport {
         return curve.get(curve.size() - 1).millis();
     }
 
-    /** Between two points it is as before the second. */
+    /** Returns the row of the last point at or before this time, without interpolation. */
     private static int rowOf(List<Point> curve, double millis) {
         double coverage = 0;
         for (Point point : curve) {

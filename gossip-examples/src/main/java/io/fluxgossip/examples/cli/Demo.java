@@ -46,7 +46,7 @@ final class Demo {
         this.out = out;
     }
 
-    /** Starts nodes until there are so many that know each other. */
+    /** Starts {@code size} nodes, and waits until each has seen all others join. */
     void assemble(int size) {
         long start = System.nanoTime();
         for (int i = 0; i < size; i++) {
@@ -58,7 +58,7 @@ final class Demo {
                 size, millis(Duration.ofNanos(System.nanoTime() - start)));
     }
 
-    /** Every node writes what it measures, once a second, until disposed. */
+    /** Makes every node write the statistics of the process once a second, until the result is disposed. */
     Disposable feed() {
         Map<String, Topic<String, String>> telemetry = fleet.open(TELEMETRY);
         return Flux.interval(Duration.ZERO, INTERVAL)
@@ -75,7 +75,7 @@ final class Demo {
                 .onErrorResume(NodeClosedException.class, left -> Mono.empty());
     }
 
-    /** Writes on the first node in both modes, and says how long the others took to see it. */
+    /** Writes on the first node in both modes, and prints how long each write took to reach the other nodes. */
     void measure() {
         ObservingNodes flags = audience(FLAGS);
         ObservingNodes telemetry = audience(TELEMETRY);

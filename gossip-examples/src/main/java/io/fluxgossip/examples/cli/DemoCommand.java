@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** A whole cluster in one process, to look at. */
+/** The command {@code gossip demo}, which runs a whole cluster in one process. */
 @Command(
         name = "demo",
         description = "Starts several nodes on loopback, measures how long a write takes to all of them, and serves"
@@ -113,7 +113,7 @@ final class DemoCommand implements Callable<Integer> {
         });
     }
 
-    /** Sees all nodes of a fleet. */
+    /** Returns a watch that observes all running nodes of a fleet. */
     static Watch watch(Fleet fleet) {
         Watch watch =
                 new Watch(TOPICS.stream().map(TextSpec::watched).toList(), new FleetNetwork(fleet), fleet.meters());
@@ -122,18 +122,18 @@ final class DemoCommand implements Callable<Integer> {
         return watch;
     }
 
-    /** The page of a fleet, with all that one may do to it. */
+    /** Serves the page of a fleet, with actions enabled. */
     static PageServer page(Fleet fleet, Watch watch, Address http) {
-        PageActions stage = new PageActions(fleet, watch, TOPICS, MAX_NODES);
+        PageActions actions = new PageActions(fleet, watch, TOPICS, MAX_NODES);
         try {
-            return BadArgumentException.check(() -> new PageServer(http, watch, stage, new PageSimulator()));
+            return BadArgumentException.check(() -> new PageServer(http, watch, actions, new PageSimulator()));
         } catch (BadArgumentException cannotListen) {
-            stage.close();
+            actions.close();
             throw cannotListen;
         }
     }
 
-    /** Takes commands for the first node. */
+    /** Reads commands for the first node from stdin. */
     private static void converse(Fleet fleet, Demo demo, PrintStream out) throws IOException {
         Console console = new Console(fleet.first(), TOPICS, Demo.INTERVAL, JsonLines.toNowhere());
         console.follow();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import reactor.core.publisher.Flux;
 
-/** Why nodes do not find each other: one line for each thing that is found at an address. */
+/** The command {@code gossip doctor}, which diagnoses connection problems and prints one line for each finding. */
 @Command(
         name = "doctor",
         description =

@@ -32,7 +32,7 @@ final class DumpLines {
         return JSON.writeValueAsString(value.ttlMillis() == 0 ? line : line.put(TTL, value.ttlMillis()));
     }
 
-    /** Bytes that are no text are in Base64, under another name. */
+    /** Adds bytes as text or, if they are not valid UTF-8, as Base64 in the field {@code name + "Base64"}. */
     static void put(ObjectNode line, String name, Bytes bytes) {
         String text = bytes.toUtf8();
         if (Bytes.utf8(text).equals(bytes)) {
@@ -43,7 +43,7 @@ final class DumpLines {
     }
 
     /**
-     * All values; blank lines are skipped.
+     * Reads all values, and skips blank lines.
      *
      * @throws BadArgumentException naming the first line that is wrong, and why
      */

@@ -33,9 +33,9 @@ final class ExperimentOptions {
 
     private static final int DEFAULT_FANOUT = 3;
 
-    private static final String EXCHANGES = "exchanges, which --repair off takes away";
+    private static final String EXCHANGES = "exchanges, which --repair off disables";
 
-    /** So many take some gigabytes. */
+    /** Largest cluster that can be simulated. It needs several gigabytes of heap. */
     private static final int MAX_NODES = 100_000;
 
     @Option(
@@ -228,7 +228,7 @@ final class ExperimentOptions {
         return seed;
     }
 
-    /** @throws IllegalArgumentException if the options make no sense */
+    /** @throws IllegalArgumentException if the options are invalid */
     Experiment experiment() {
         if (runs < 1) {
             throw new IllegalArgumentException("runs must be 1 or more, was " + runs);
@@ -250,14 +250,14 @@ final class ExperimentOptions {
         return new Experiment(topic, isRepaired(), announceAfter, interval, world, load);
     }
 
-    /** @throws IllegalArgumentException if the options make no sense */
+    /** @throws IllegalArgumentException if the options are invalid */
     ExchangeRules exchangeRules() {
         boolean pushes = ModeName.parse(mode) == ModeName.SYNC;
         return exchanges.rules(pushes ? Optional.empty() : fanout, interval);
     }
 
-    /** An option, whether it has an effect together with the others, and what it needs for that. */
-    private record Use(String option, boolean changes, String needs) {}
+    /** An option, whether it has an effect given the other options, and what it requires to have one. */
+    private record Use(String option, boolean hasEffect, String needs) {}
 
     /**
      * Refuses options that have no effect.
@@ -283,7 +283,10 @@ final class ExperimentOptions {
         });
     }
 
-    /** Further options that have no effect. They are not refused, since c2d4ab5 accepts some of them. */
+    /**
+     * Returns warnings for further options without effect. They are not refused, since an earlier release accepts some
+     * of them.
+     */
     List<String> warnings(Predicate<String> isGiven) {
         Stream<Use> uses = Stream.of(
                 new Use("--timers", isRumor() || hasExchanges(), "a rumor, or exchanges"),
@@ -296,7 +299,7 @@ final class ExperimentOptions {
     }
 
     private static Stream<String> idle(Stream<Use> uses, Predicate<String> isGiven) {
-        return uses.filter(use -> !use.changes() && isGiven.test(use.option()))
+        return uses.filter(use -> !use.hasEffect() && isGiven.test(use.option()))
                 .map(use -> use.option() + " has no effect here: it needs " + use.needs());
     }
 
@@ -308,7 +311,7 @@ final class ExperimentOptions {
         return ModeName.parse(mode) == ModeName.ASYNC || isRepaired();
     }
 
-    /** @throws IllegalArgumentException if the options make no sense */
+    /** @throws IllegalArgumentException if the options are invalid */
     LogisticModel model() {
         return new LogisticModel(nodes, fanout.orElse(DEFAULT_FANOUT), loss, failed, interval);
     }
@@ -351,7 +354,7 @@ final class ExperimentOptions {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** As they were given, or are by default. */
+    /** Returns the values of the options, defaults included. */
     ObjectNode json() {
         ObjectNode parameters = JsonNodeFactory.instance
                 .objectNode()

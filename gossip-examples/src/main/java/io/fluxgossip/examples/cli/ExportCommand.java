@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The simulator's view for those who have no server. */
+/** The command {@code gossip export}, which writes results of the simulator to files that need no server. */
 @Command(
         name = "export",
         description =

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Prints expected errors as one line on stderr: the fault, and where the right form is described. */
+/** Prints expected errors as one line on stderr. For a bad argument, the line also says where to find help. */
 final class Failures implements IParameterExceptionHandler, IExecutionExceptionHandler {
 
     @Override
@@ -29,7 +29,7 @@ final class Failures implements IParameterExceptionHandler, IExecutionExceptionH
         throw failure;
     }
 
-    /** Tells on stderr that an option has no effect; the command goes on. */
+    /** Warns on stderr that an option has no effect, if it was given. The command continues. */
     static void warnOfIdle(CommandSpec command, String option, String reason) {
         CommandLine line = command.commandLine();
         if (line.getParseResult().hasMatchedOption(option)) {
@@ -38,7 +38,7 @@ final class Failures implements IParameterExceptionHandler, IExecutionExceptionH
     }
 
     private static int badArgument(CommandLine command, Exception wrong) {
-        say(command, oneLine(wrong) + "; " + whatIsRight(command));
+        say(command, oneLine(wrong) + "; " + usageHint(command));
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
@@ -48,11 +48,11 @@ final class Failures implements IParameterExceptionHandler, IExecutionExceptionH
 
     private static String oneLine(Exception failure) {
         return String.valueOf(failure.getMessage())
-                .replaceFirst("^Error: ", "") // so picocli begins where options belong together
+                .replaceFirst("^Error: ", "") // picocli's prefix for errors in option groups
                 .replaceAll("\\s*[\\r\\n]+\\s*", " ");
     }
 
-    private static String whatIsRight(CommandLine command) {
+    private static String usageHint(CommandLine command) {
         return command.getSubcommands().isEmpty()
                 ? "see " + command.getCommandSpec().qualifiedName() + " --help"
                 : "the commands are "

@@ -27,12 +27,12 @@ final class Fleet implements AutoCloseable {
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final Map<String, GossipNode> nodes = Collections.synchronizedMap(new LinkedHashMap<>());
 
-    /** @param guard how each node is secured; one certificate may speak for all of them */
+    /** @param guard adds the security settings to each node; all nodes may share one certificate */
     Fleet(UnaryOperator<RSocketGossip> guard) {
         this.guard = guard;
     }
 
-    /** Starts one more, which knows all the earlier ones. */
+    /** Starts another node, with all running nodes as its seeds. */
     GossipNode startOne(Duration limit) {
         return start(nextName(), limit);
     }
@@ -42,7 +42,7 @@ final class Fleet implements AutoCloseable {
         return "node-" + (nodes.size() + 1);
     }
 
-    /** Starts a node of this name, in the place of one that is closed if there is one. */
+    /** Starts a node with this name. It replaces a closed node of the same name. */
     GossipNode start(String name, Duration limit) {
         String[] others = up().stream().map(node -> node.address().toString()).toArray(String[]::new);
         GossipNode node = BadArgumentException.check(() -> guard.apply(RSocketGossip.cluster("demo"))
@@ -63,17 +63,17 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** The names of these nodes. */
+    /** The names of the nodes that were not closed. */
     List<String> namesUp() {
         return up().stream().map(node -> node.id().name()).toList();
     }
 
-    /** What is between them. */
+    /** The network between the nodes, which can inject faults. */
     FaultyNetwork network() {
         return network;
     }
 
-    /** Those of all nodes. */
+    /** The registry with the meters of all nodes. */
     MeterRegistry meters() {
         return meters;
     }
@@ -84,7 +84,7 @@ final class Fleet implements AutoCloseable {
                 .orElse(socket);
     }
 
-    /** Returns when each has met all others. */
+    /** Blocks until each node has seen all others join. */
     void awaitEachOther(Duration limit) {
         int others = nodes.size() - 1;
         Mono<Void> met = Flux.fromIterable(up())
@@ -112,7 +112,7 @@ final class Fleet implements AutoCloseable {
         return opened;
     }
 
-    /** Closes all, at once. */
+    /** Closes all nodes immediately, without leaving the cluster. */
     @Override
     public void close() {
         up().forEach(GossipNode::dispose);

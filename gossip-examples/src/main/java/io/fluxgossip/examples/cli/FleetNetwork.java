@@ -7,7 +7,7 @@ import io.fluxgossip.testing.FaultyNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the page shows of the network of a fleet. */
+/** The connections and injected faults of a fleet, for the page. */
 record FleetNetwork(Fleet fleet) implements ObservedNetwork {
 
     @Override
@@ -29,12 +29,15 @@ record FleetNetwork(Fleet fleet) implements ObservedNetwork {
                 names.stream().filter(network::isPaused).toList());
     }
 
-    /** Groups of nodes between which all ways are cut, or all ways in one direction. */
+    /**
+     * Returns the sides of the partition. Two nodes are on one side if a path of links that work in both directions
+     * connects them.
+     */
     List<List<String>> sides() {
         List<List<String>> sides = new ArrayList<>();
         for (String name : fleet.namesUp()) {
             List<List<String>> reached = sides.stream()
-                    .filter(side -> side.stream().anyMatch(other -> reach(name, other)))
+                    .filter(side -> side.stream().anyMatch(other -> isUncut(name, other)))
                     .toList();
             if (reached.isEmpty()) {
                 sides.add(new ArrayList<>(List.of(name)));
@@ -48,7 +51,7 @@ record FleetNetwork(Fleet fleet) implements ObservedNetwork {
         return sides;
     }
 
-    private boolean reach(String one, String other) {
+    private boolean isUncut(String one, String other) {
         return !fleet.network().isCut(one, other) && !fleet.network().isCut(other, one);
     }
 

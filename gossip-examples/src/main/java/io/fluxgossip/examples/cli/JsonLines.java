@@ -25,17 +25,17 @@ final class JsonLines {
         return new JsonLines(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     }
 
-    /** The beginning of a line that tells what happened. */
+    /** Creates the object for an event, to which the caller adds fields. */
     static ObjectNode event(String kind) {
         return JsonNodeFactory.instance.objectNode().put("event", kind);
     }
 
-    /** The beginning of a line that answers a command. */
+    /** Creates the object for the reply to a command, to which the caller adds fields. */
     static ObjectNode reply(String command) {
         return JsonNodeFactory.instance.objectNode().put("reply", command);
     }
 
-    /** When a write was made, for people: its timestamp without the counter. */
+    /** Returns the time of a write in ISO 8601, without the counter of its timestamp. */
     static String time(Version version) {
         return Instant.ofEpochMilli(version.millis()).toString();
     }
@@ -44,7 +44,7 @@ final class JsonLines {
         write(mapper.writeValueAsString(object));
     }
 
-    /** An object that is JSON already, without the end of the line. */
+    /** Writes an object that is already serialized, and appends the line break. */
     void write(String object) {
         byte[] line = (object + "\n").getBytes(StandardCharsets.UTF_8);
         synchronized (out) {

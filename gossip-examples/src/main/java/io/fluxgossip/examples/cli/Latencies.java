@@ -10,7 +10,7 @@ final class Latencies implements ITypeConverter<Latencies.Range> {
 
     private final Durations durations = new Durations();
 
-    /** Both included. */
+    /** A range of latencies, including both bounds. */
     record Range(Duration from, Duration to) {
 
         @Override

@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A node under Maelstrom. Runs until its input ends, or until it is killed.
+ * The command {@code gossip maelstrom}, which runs a node of a Maelstrom test until its input ends or it is killed.
  *
- * <p>The defaults are few messages at a few hundred milliseconds: a star sends each update along as few links as there
- * can be, over two of them at most, and in a window many updates travel together.
+ * <p>The defaults aim at few messages and a latency of a few hundred milliseconds. A star delivers an update with the
+ * fewest possible messages in at most two hops, and the window batches many updates into one message.
  */
 @Command(
         name = "maelstrom",
@@ -34,13 +34,15 @@ final class MaelstromCommand implements Callable<Integer> {
 
     private static final Duration WINDOW = Duration.ofMillis(40);
 
-    /** Of async, where nothing else brings updates. */
+    /** Default time between two exchanges in async mode. */
     private static final Duration INTERVAL = Mode.DEFAULT_INTERVAL;
 
     private static final Duration REPAIR = Duration.ofSeconds(2);
 
-    /** Who gathers updates for long, to send few messages, wants few of repair as well. */
-    private static final int WINDOWS_TO_REPAIR = 20;
+    /**
+     * Minimum default repair interval, in windows. A long window is chosen to save messages, so repair slows down too.
+     */
+    private static final int WINDOWS_PER_REPAIR = 20;
 
     @Option(
             names = "--workload",
@@ -87,11 +89,11 @@ final class MaelstromCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Workload asked = BadArgumentException.check(this::workload);
+        Workload selected = BadArgumentException.check(this::workload);
         Conduct conduct = BadArgumentException.check(this::conduct);
         JsonLines out = new JsonLines(System.out);
         MaelstromNode node =
-                new MaelstromNode(asked, conduct, Schedulers.parallel(), UnaryOperator.identity(), out::write);
+                new MaelstromNode(selected, conduct, Schedulers.parallel(), UnaryOperator.identity(), out::write);
         serve(new Utf8Lines(System.in), node);
         node.close();
         return 0;
@@ -130,8 +132,8 @@ final class MaelstromCommand implements Callable<Integer> {
     }
 
     private Mode pushing(Duration window) {
-        Duration windows = window.multipliedBy(WINDOWS_TO_REPAIR);
-        Duration unhurried = windows.compareTo(REPAIR) > 0 ? windows : REPAIR;
-        return Mode.sync(window).repairEvery(interval.orElse(unhurried));
+        Duration windows = window.multipliedBy(WINDOWS_PER_REPAIR);
+        Duration defaultRepair = windows.compareTo(REPAIR) > 0 ? windows : REPAIR;
+        return Mode.sync(window).repairEvery(interval.orElse(defaultRepair));
     }
 }

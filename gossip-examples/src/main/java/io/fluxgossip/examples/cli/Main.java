@@ -38,10 +38,10 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
         versionProvider = Main.Version.class)
 public final class Main {
 
-    private static final Set<String> FOR_PACKAGERS = Set.of("generate-completion", "gen-manpage");
+    private static final Set<String> HIDDEN_COMMANDS = Set.of("generate-completion", "gen-manpage");
 
     public static void main(String[] args) {
-        // Without a locale the JVM would write ASCII, with a question mark for each other letter.
+        // Without a locale the JVM would write ASCII, and replace all other characters with question marks.
         System.setOut(new PrintStream(System.out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8));
         System.exit(commandLine()
@@ -55,14 +55,14 @@ public final class Main {
         CommandLine main = new CommandLine(new Main());
         main.getSubcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
-                .filter(command -> FOR_PACKAGERS.contains(command.name()))
+                .filter(command -> HIDDEN_COMMANDS.contains(command.name()))
                 .forEach(command -> command.usageMessage().hidden(true));
         return main.setExpandAtFiles(false)
                 .setParameterExceptionHandler(failures)
                 .setExecutionExceptionHandler(failures);
     }
 
-    /** What the jar says of itself. */
+    /** Reads the version from the manifest of the jar. */
     static final class Version implements IVersionProvider {
 
         @Override

@@ -22,7 +22,7 @@ enum ModeName {
         return mode.pushes() ? SYNC : ASYNC;
     }
 
-    /** The mode of this name that exchanges, or repairs, once an interval. */
+    /** Returns this mode with the given interval between exchanges (async) or repairs (sync). */
     Mode every(Duration interval) {
         return this == SYNC ? Mode.sync().repairEvery(interval) : Mode.async(interval);
     }

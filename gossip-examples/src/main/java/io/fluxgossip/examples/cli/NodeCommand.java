@@ -28,7 +28,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** One node: reads commands on stdin and writes JSON lines to stdout. Runs until it is told to leave, or killed. */
+/**
+ * The command {@code gossip node}, which reads commands from stdin and writes JSON lines to stdout. Runs until the
+ * command {@code leave}, or until it is killed.
+ */
 @Command(
         name = "node",
         description = "Runs one node. Reads one command per line from stdin, and prints events and replies as JSON"
@@ -134,18 +137,18 @@ final class NodeCommand implements Callable<Integer> {
         MeterRegistry meters = new SimpleMeterRegistry();
         RSocketGossip plan = BadArgumentException.check(this::plan).meters(meters);
         List<TextSpec> specs = BadArgumentException.check(this::specs);
-        List<EventSpec<String>> ofEvents =
+        List<EventSpec<String>> eventSpecs =
                 events.stream().map(topic -> topic.events(interval)).toList();
         GossipNode node = start(plan);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(node), "leave"));
         Stream<Watched> watched = Stream.concat(
                 specs.stream().map(TextSpec::watched),
-                ofEvents.stream().map(spec -> new Watched(spec.name(), opened -> opened.topic(spec))));
+                eventSpecs.stream().map(spec -> new Watched(spec.name(), opened -> opened.topic(spec))));
         Watch watch = new Watch(watched.toList(), ObservedNetwork.unknown(), meters);
         watch.add(node);
         Optional<Recorder> recorder = recording.begin(watch);
         Optional<PageServer> page = http.map(address -> page(address, watch));
-        converse(node, specs, ofEvents);
+        converse(node, specs, eventSpecs);
         page.ifPresent(PageServer::close);
         recorder.ifPresent(Recorder::close);
         return 0;
@@ -174,7 +177,7 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private List<TextSpec> specs() {
-        ModeName.SYNC.every(interval); // objects to a bad interval even if there is no topic
+        ModeName.SYNC.every(interval); // validates the interval even if there is no topic
         List<TextSpec> specs = new ArrayList<>();
         topics.forEach(topic -> specs.add(topic.plain(interval)));
         counters.forEach(topic -> specs.add(topic.counter(interval)));
@@ -197,10 +200,11 @@ final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private void converse(GossipNode node, List<TextSpec> specs, List<EventSpec<String>> ofEvents) throws IOException {
+    private void converse(GossipNode node, List<TextSpec> specs, List<EventSpec<String>> eventSpecs)
+            throws IOException {
         JsonLines out = new JsonLines(System.out);
         Console console = new Console(node, specs, interval, out);
-        ofEvents.forEach(spec -> console.add(new ReportedEvents(node.topic(spec), out)));
+        eventSpecs.forEach(spec -> console.add(new ReportedEvents(node.topic(spec), out)));
         out.write(JsonLines.event("ready")
                 .put("name", node.id().name())
                 .put("address", node.address().toString()));
@@ -208,7 +212,7 @@ final class NodeCommand implements Callable<Integer> {
         console.converse(System.in, out);
     }
 
-    /** For the end of the process; does nothing if the node has left before. */
+    /** Leaves the cluster when the JVM shuts down. Does nothing if the node has already left. */
     private static void leave(GossipNode node) {
         try {
             node.leave().block(LEAVE_LIMIT);

@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 /** A parsed command for a node. */
 record NodeRequest(Verb verb, WriteOptions options, List<String> arguments) {
 
-    /** Topic and key are words; the value is all that follows the one space after the key, other spaces included. */
+    /** Matches topic, key and value. The value is everything after the space that follows the key, including spaces. */
     private static final Pattern PUT = Pattern.compile("(\\S+)\\s+(\\S+)\\s(.*)");
 
-    /** An event has no key. */
+    /** Matches topic and payload; an event has no key. */
     private static final Pattern PUBLISH = Pattern.compile("(\\S+)\\s(.*)");
 
     NodeRequest {

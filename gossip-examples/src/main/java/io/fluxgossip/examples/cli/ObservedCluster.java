@@ -173,7 +173,10 @@ final class ObservedCluster {
         return result.put("result", "held by " + holders.size() + (holders.size() == 1 ? " member" : " members"));
     }
 
-    /** The exception says that the write stays, but the copy of this command ends with it. */
+    /**
+     * Replaces the library's message, which says that the write stays on this node: the copy of a command is lost when
+     * the command exits.
+     */
     private CommandFailedException describe(NotHeldException failure) {
         Held held = failure.held();
         List<String> holders = held.by().stream()
@@ -198,7 +201,7 @@ final class ObservedCluster {
                 .block();
     }
 
-    /** Warns whenever the members have gone, or are back. */
+    /** Prints a warning when the last member fails or leaves, and when a member is available again. */
     Disposable reportConnection() {
         return node.members()
                 .map(event -> node.currentMembers().isEmpty())

@@ -138,7 +138,10 @@ abstract class ObserverCommand implements Callable<Integer> {
                 .block();
     }
 
-    /** Tells the members, so that they need not detect the departure. Writes have been confirmed or reported before. */
+    /**
+     * Announces the departure, so that the members need not detect it. Any write has already been confirmed, or
+     * reported as failed.
+     */
     private static void leave(GossipNode node) {
         if (!node.isDisposed()) {
             node.leave(LEAVE_LIMIT).onErrorComplete().block();

@@ -14,7 +14,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * The other nodes of a cluster, which wait for the writes of one.
+ * Measures how long the writes of one node take to reach the other nodes.
  *
  * @param writer the topic on the node that writes
  * @param others the same topic on the others, by the name of the node; at least one
@@ -25,22 +25,22 @@ record ObservingNodes(Topic<String, String> writer, Map<String, Topic<String, St
     /**
      * Writes, and measures until a subscriber on each other node has seen it.
      *
-     * @param value another one than the key has now
-     * @throws CommandFailedException if someone has not seen it in time
+     * @param value must differ from the current value of the key
+     * @throws CommandFailedException if a node has not seen the write within the limit
      */
     Spread watch(String key, String value) {
-        List<WriteObserver> onlookers = others.entrySet().stream()
+        List<WriteObserver> observers = others.entrySet().stream()
                 .map(other -> new WriteObserver(other.getKey(), other.getValue()))
                 .toList();
         Disposable.Composite watching = Disposables.composite();
         try {
-            onlookers.forEach(onlooker -> watching.add(onlooker.watchFor(key, value)));
-            await(onlookers, WriteObserver::ready, "what " + writer.name() + " held before");
+            observers.forEach(observer -> watching.add(observer.watchFor(key, value)));
+            await(observers, WriteObserver::ready, "what " + writer.name() + " held before");
             long written = System.nanoTime();
             writer.put(key, value).block(limit);
-            await(onlookers, WriteObserver::seen, writer.name() + "/" + key + "=" + value);
-            return new Spread(onlookers.stream()
-                    .map(onlooker -> Duration.ofNanos(onlooker.seen().join() - written))
+            await(observers, WriteObserver::seen, writer.name() + "/" + key + "=" + value);
+            return new Spread(observers.stream()
+                    .map(observer -> Duration.ofNanos(observer.seen().join() - written))
                     .toList());
         } finally {
             watching.dispose();
@@ -48,17 +48,17 @@ record ObservingNodes(Topic<String, String> writer, Map<String, Topic<String, St
     }
 
     private void await(
-            List<WriteObserver> onlookers, Function<WriteObserver, CompletableFuture<?>> sight, String what) {
-        CompletableFuture<?>[] all = onlookers.stream().map(sight).toArray(CompletableFuture<?>[]::new);
+            List<WriteObserver> observers, Function<WriteObserver, CompletableFuture<?>> stage, String what) {
+        CompletableFuture<?>[] all = observers.stream().map(stage).toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(all).get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException | InterruptedException unseen) {
-            String blind = onlookers.stream()
-                    .filter(onlooker -> !sight.apply(onlooker).isDone())
+            String missing = observers.stream()
+                    .filter(observer -> !stage.apply(observer).isDone())
                     .map(WriteObserver::node)
                     .collect(Collectors.joining(", "));
             throw new CommandFailedException(
-                    what + " was not seen within " + limit.toSeconds() + " s on " + blind, unseen);
+                    what + " was not seen within " + limit.toSeconds() + " s on " + missing, unseen);
         }
     }
 }

@@ -92,7 +92,7 @@ final class Output {
         out.println(isJson ? printable(row.toString()) : String.join("  ", cells(row, columns)));
     }
 
-    /** Whether the reader of the output has gone, as {@code head} does. */
+    /** Whether the reader has closed the output, as {@code head} does. */
     boolean isClosed() {
         return out.checkError();
     }

@@ -28,15 +28,15 @@ final class PageActions implements Actor {
     private final Fleet fleet;
     private final Watch watch;
     private final List<TextSpec> specs;
-    private final int mostNodes;
+    private final int maxNodes;
     private final ThreeUses uses;
     private final AtomicLong races = new AtomicLong();
 
-    PageActions(Fleet fleet, Watch watch, List<TextSpec> specs, int mostNodes) {
+    PageActions(Fleet fleet, Watch watch, List<TextSpec> specs, int maxNodes) {
         this.fleet = fleet;
         this.watch = watch;
         this.specs = specs;
-        this.mostNodes = mostNodes;
+        this.maxNodes = maxNodes;
         this.uses = new ThreeUses(fleet);
     }
 
@@ -67,7 +67,7 @@ final class PageActions implements Actor {
             case "cut-one-way" -> cut(false);
             case "isolate" -> isolate(node(action).id().name());
             case "heal" -> heal();
-            case "network" -> disturb(action);
+            case "network" -> setLatencyAndLoss(action);
             case "pause" -> pause(node(action).id().name());
             case "resume" -> resume(text(action, "node"));
             case "kill" -> kill(node(action));
@@ -78,7 +78,7 @@ final class PageActions implements Actor {
     }
 
     private String put(Map<String, String> action) {
-        TextTopic topic = awaited(action);
+        TextTopic topic = tracedTopic(action);
         String key = text(action, "key");
         String value = text(action, "value");
         written(topic, key, value).block(LIMIT);
@@ -86,7 +86,7 @@ final class PageActions implements Actor {
     }
 
     private String remove(Map<String, String> action) {
-        awaited(action).remove(text(action, "key"), Optional.empty()).block(LIMIT);
+        tracedTopic(action).remove(text(action, "key"), Optional.empty()).block(LIMIT);
         return text(action, "node") + " removed " + text(action, "key");
     }
 
@@ -130,8 +130,8 @@ final class PageActions implements Actor {
         return spec(action).on().apply(node);
     }
 
-    /** The topic of a write. The page shows its key, and where the write goes. */
-    private TextTopic awaited(Map<String, String> action) {
+    /** Returns the topic of a write, and makes the page show the key and trace the write. */
+    private TextTopic tracedTopic(Map<String, String> action) {
         TextTopic topic = topic(action);
         watch.await(topic.topic().name(), text(action, "key"));
         return topic;
@@ -156,7 +156,7 @@ final class PageActions implements Actor {
     }
 
     /** Changes the settings that the action names, and keeps the others. */
-    private String disturb(Map<String, String> action) {
+    private String setLatencyAndLoss(Map<String, String> action) {
         if (action.containsKey("latency") || !action.containsKey("loss")) {
             fleet.network().latency(Duration.ofMillis((long) number(action, "latency")));
         }
@@ -172,7 +172,7 @@ final class PageActions implements Actor {
         return "the network is whole again";
     }
 
-    /** Between the first half of the nodes and the others; or only what the first half sends is lost. */
+    /** Cuts the first half of the nodes off from the others. A one-way cut drops only what the first half sends. */
     private String cut(boolean bothWays) {
         List<String> names = fleet.namesUp();
         List<String> first = names.subList(0, names.size() / 2);
@@ -231,8 +231,8 @@ final class PageActions implements Actor {
 
     /** During a cut the node is on the last side, since a node that reaches all others would join the sides again. */
     private String add() {
-        if (fleet.size() >= mostNodes) {
-            throw new IllegalArgumentException("at most " + mostNodes + " nodes are possible");
+        if (fleet.size() >= maxNodes) {
+            throw new IllegalArgumentException("at most " + maxNodes + " nodes are possible");
         }
         String name = fleet.nextName();
         List<List<String>> sides = new FleetNetwork(fleet).sides();

@@ -12,8 +12,7 @@ final class PageSimulator implements Simulator {
     @Override
     public String run(Map<String, String> options, IntConsumer progress) {
         Map<String, String> all = new TreeMap<>(options);
-        all.putIfAbsent(
-                "partners", "1"); // links of c2d4ab5 contain a fanout in async mode, too, where it had no effect
+        all.putIfAbsent("partners", "1"); // old URLs have a fanout in async mode, where it had no effect
         String[] arguments = all.entrySet().stream()
                 .map(option -> "--" + option.getKey() + "=" + option.getValue())
                 .toArray(String[]::new);

@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param load share of all processors that this process used lately, 0 to 1; negative if unknown
  * @param heapBytes heap in use, garbage included
- * @param collections of garbage, since the start
+ * @param collections the number of garbage collections since the JVM started
  */
 record ProcessStats(double load, long heapBytes, long collections) {
 
@@ -32,7 +32,7 @@ record ProcessStats(double load, long heapBytes, long collections) {
         return ManagementFactory.getRuntimeMXBean().getUptime();
     }
 
-    /** As entries of a topic, under keys that begin with the name of a node. */
+    /** Returns the figures as entries of a topic, with the name of a node as the prefix of each key. */
     Map<String, String> entries(String node) {
         return Map.of(
                 node + ".load", String.format(Locale.ROOT, "%.3f", load),

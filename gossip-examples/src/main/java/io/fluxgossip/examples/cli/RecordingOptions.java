@@ -20,7 +20,7 @@ final class RecordingOptions {
     @Option(names = "--record-keys", description = "With --record: record the keys as well.")
     private boolean keys;
 
-    /** Empty if nothing is to be recorded. */
+    /** Starts recording. Returns empty if {@code --record} is not given. */
     Optional<Recorder> begin(Watch watch) {
         if (keys && file.isEmpty()) {
             throw new BadArgumentException("--record-keys needs --record");

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What happened in a cluster, in words. */
+/** The command {@code gossip replay}, which prints a recording as text. */
 @Command(
         name = "replay",
         description = "Prints a recording of demo or node (--record), one line for each event.",

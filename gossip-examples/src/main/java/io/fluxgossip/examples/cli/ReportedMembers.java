@@ -60,18 +60,18 @@ final class ReportedMembers {
         }
     };
 
-    /** Begins to tell, until the node is closed. */
+    /** Prints member events from now on, until the node is closed. */
     void follow() {
-        node.members().subscribe(this::happened, failure -> LOG.error("members are no longer reported", failure));
+        node.members().subscribe(this::onEvent, failure -> LOG.error("members are no longer reported", failure));
     }
 
-    private void happened(MemberEvent event) {
+    private void onEvent(MemberEvent event) {
         Member member = event.member();
         members.put(member.name(), member);
         events.write(JsonLines.event("member").put("kind", event.read(KIND)).put("name", member.name()));
     }
 
-    /** By name. */
+    /** Returns the last known state of each member, sorted by name. */
     List<Member> now() {
         return List.copyOf(members.values());
     }

@@ -28,8 +28,8 @@ import reactor.core.publisher.Mono;
 /**
  * Prints the changes of a topic, one JSON line each.
  *
- * <p>A write returns when its change was printed as well. Otherwise two fast writes, such as {@code put} and {@code
- * remove}, could appear as one change.
+ * <p>A write returns only after its change has been printed. Otherwise two fast writes, such as {@code put} and
+ * {@code remove}, could appear as one change.
  */
 final class ReportedTopic {
 
@@ -37,15 +37,15 @@ final class ReportedTopic {
 
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-    /** How long a writer waits to see its write told: another node may have superseded it unseen. */
-    private static final Duration TELLING_LIMIT = Duration.ofSeconds(1);
+    /** Longest wait for a change to be printed. It never is if another node supersedes the write first. */
+    private static final Duration PRINT_LIMIT = Duration.ofSeconds(1);
 
     private final TextTopic written;
     private final ReadableTopic<String, ?> topic;
     private final JsonLines events;
 
-    /** Versions of the values told, by key. Guarded by this, as is what follows. */
-    private final Map<String, Version> told = new HashMap<>();
+    /** The version of the last printed value of each key. This field and those below are guarded by {@code this}. */
+    private final Map<String, Version> printed = new HashMap<>();
 
     private Mode mode;
     private String prefix = "";
@@ -54,9 +54,9 @@ final class ReportedTopic {
     private @Nullable Agreement agreement;
 
     /**
-     * A topic that is open.
+     * Wraps an open topic.
      *
-     * @param mode the mode that it was opened in; every other one is told
+     * @param mode the mode in which the topic was opened; only later switches are printed
      */
     ReportedTopic(TextTopic written, Mode mode, JsonLines events) {
         this.written = written;
@@ -73,33 +73,33 @@ final class ReportedTopic {
         return topic.name();
     }
 
-    /** Begins to tell: what is there, then what changes, until the node is closed. */
+    /** Prints the current entries, and then each change, until the node is closed. */
     void follow() {
         watch("");
-        topic.modes().subscribe(this::switched, this::broken);
-        topic.agreement().subscribe(this::agreed, this::broken);
+        topic.modes().subscribe(this::switched, this::onError);
+        topic.agreement().subscribe(this::agreed, this::onError);
     }
 
-    /** From now on changes of keys that begin so are told, and no others; first what is there. */
-    synchronized void watch(String begin) {
+    /** Restricts the output to keys with this prefix, and prints their current entries first. */
+    synchronized void watch(String keyPrefix) {
         following.dispose();
-        told.clear();
-        prefix = begin;
-        following = topic.changes(Watch.prefix(begin)).subscribe(this::changed, this::broken);
+        printed.clear();
+        prefix = keyPrefix;
+        following = topic.changes(Watch.prefix(keyPrefix)).subscribe(this::changed, this::onError);
     }
 
     private synchronized void changed(Change<String, ?> change) {
         if (change instanceof Change.Put<String, ?> put) {
-            tell("put", put.key(), String.valueOf(put.value()), put.version());
-            told.put(put.key(), put.version());
+            print("put", put.key(), String.valueOf(put.value()), put.version());
+            printed.put(put.key(), put.version());
         } else if (change instanceof Change.Removed<String, ?> removed) {
-            tell("remove", removed.key(), null, removed.version());
-            told.remove(removed.key());
+            print("remove", removed.key(), null, removed.version());
+            printed.remove(removed.key());
         }
         notifyAll();
     }
 
-    private void tell(String kind, String key, @Nullable String value, Version version) {
+    private void print(String kind, String key, @Nullable String value, Version version) {
         events.write(JsonLines.event("change")
                 .put("topic", name())
                 .put("kind", kind)
@@ -119,7 +119,7 @@ final class ReportedTopic {
         notifyAll();
     }
 
-    private void broken(Throwable failure) {
+    private void onError(Throwable failure) {
         LOG.error("topic {} is no longer reported", name(), failure);
     }
 
@@ -128,25 +128,25 @@ final class ReportedTopic {
         notifyAll();
     }
 
-    // What a user asks for; blocks until it is done
+    // Commands; each blocks until it is done
 
     Version put(String key, String value, WriteOptions options) {
         Version version = done(written.put(key, value, options.how(lastVersion(key))));
-        awaitTold(() -> isToldSince(key, version));
+        awaitCondition(() -> isPrintedSince(key, version));
         return version;
     }
 
-    /** Nothing is told of the removal of a key whose value was not told either. */
+    /** Deletes a key. The deletion is printed only if a value of the key was printed before. */
     Version remove(String key, WriteOptions options) {
         Version version = done(written.remove(key, options.expected(lastVersion(key))));
-        awaitTold(() -> !told.containsKey(key) || isToldSince(key, version));
+        awaitCondition(() -> !printed.containsKey(key) || isPrintedSince(key, version));
         return version;
     }
 
     /** See {@link TextTopic#add}. */
     Version add(String key, String value) {
         Version version = done(written.add(key, value));
-        awaitTold(() -> isToldSince(key, version));
+        awaitCondition(() -> isPrintedSince(key, version));
         return version;
     }
 
@@ -157,13 +157,13 @@ final class ReportedTopic {
                 .orElseThrow(() -> new BadLineException("'" + element + "' is not in '" + key + "'"));
     }
 
-    private boolean isToldSince(String key, Version version) {
-        Version last = told.get(key);
+    private boolean isPrintedSince(String key, Version version) {
+        Version last = printed.get(key);
         return !key.startsWith(prefix) || (last != null && last.compareTo(version) >= 0);
     }
 
     private synchronized @Nullable Version lastVersion(String key) {
-        return told.get(key);
+        return printed.get(key);
     }
 
     /** Waits for the members that hold a write to a topic of any kind. */
@@ -171,7 +171,7 @@ final class ReportedTopic {
         return done(topic.whenHeldBy(version, wanted, within), ANSWER_LIMIT.plus(within));
     }
 
-    /** Who holds the value that was told last of a key. */
+    /** Returns which members hold the last printed value of a key. */
     Explanation explain(String key) {
         Version version = lastVersion(key);
         if (version == null) {
@@ -196,14 +196,14 @@ final class ReportedTopic {
     /** Returns the mode that was replaced. */
     Mode switchTo(Mode next, Scope scope) {
         Mode previous = done(topic.switchTo(next, scope));
-        awaitTold(() -> mode.equals(next));
+        awaitCondition(() -> mode.equals(next));
         return previous;
     }
 
-    /** As last told. */
+    /** Returns the latest agreement that the topic has emitted. */
     synchronized Agreement agreement() {
-        awaitTold(() -> agreement != null);
-        return Objects.requireNonNull(agreement, "a topic that is followed is told who agrees");
+        awaitCondition(() -> agreement != null);
+        return Objects.requireNonNull(agreement, "the topic has not emitted its agreement yet");
     }
 
     private static <T> T done(Mono<T> answer) {
@@ -211,12 +211,13 @@ final class ReportedTopic {
     }
 
     static <T> T done(Mono<T> answer, Duration limit) {
-        return Objects.requireNonNull(answer.block(limit), "a node that is closed has no answer");
+        return Objects.requireNonNull(
+                answer.block(limit), "the operation completed without a result; the node may be closed");
     }
 
-    private synchronized void awaitTold(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TELLING_LIMIT.toNanos();
-        long left = TELLING_LIMIT.toNanos();
+    private synchronized void awaitCondition(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PRINT_LIMIT.toNanos();
+        long left = PRINT_LIMIT.toNanos();
         try {
             while (!condition.getAsBoolean() && left > 0) {
                 wait(1 + left / 1_000_000);

@@ -33,7 +33,7 @@ final class SecurityOptions {
             description = "File with the cluster key, which all members need.")
     private @Nullable Path secret;
 
-    /** All of them, or none. */
+    /** The three PEM files, which must be given together. */
     private static final class PemFiles {
 
         @Option(
@@ -82,7 +82,7 @@ final class SecurityOptions {
         }
     }
 
-    /** The same node with what was given; fails with an {@link IllegalArgumentException} if that is of no use. */
+    /** Adds the given certificates and key to a node. Throws {@link IllegalArgumentException} if they are unusable. */
     RSocketGossip guard(RSocketGossip node) {
         RSocketGossip encrypted = pem == null ? node : node.tls(pem.tls());
         return secret == null ? encrypted : encrypted.secret(Keyring.of(read(secret)));
@@ -99,7 +99,7 @@ final class SecurityOptions {
         }
     }
 
-    /** The first name for which the certificate speaks; empty if none was given. Fails as {@link #guard}. */
+    /** Returns the first name in the certificate, or empty without a certificate. Fails as {@link #guard} does. */
     Optional<String> certifiedName() {
         return Optional.ofNullable(pem)
                 .map(files -> Mono.from(files.tls().credentials()).block(READ_LIMIT))

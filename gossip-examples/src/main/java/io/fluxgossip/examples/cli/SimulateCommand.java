@@ -16,7 +16,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs the protocol itself in virtual time, many times, and says how long updates take and what they cost. */
+/**
+ * The command {@code gossip simulate}, which runs the real protocol many times in virtual time, and prints the latency
+ * and cost of updates.
+ */
 @Command(
         name = "simulate",
         description =
@@ -27,7 +30,7 @@ import picocli.CommandLine.Spec;
         versionProvider = Main.Version.class)
 final class SimulateCommand implements Callable<Integer> {
 
-    private static final long QUIET_NANOS = 5_000_000_000L;
+    private static final long PROGRESS_INTERVAL_NANOS = 5_000_000_000L;
 
     @Mixin
     private ExperimentOptions options = new ExperimentOptions();
@@ -63,7 +66,7 @@ final class SimulateCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (!sweeps.isEmpty()) {
-            stateDifference(out);
+            sweep(out);
         } else {
             warn();
             Convergence convergence = run(experiment, progress(""));
@@ -89,7 +92,7 @@ final class SimulateCommand implements Callable<Integer> {
         return ConvergenceJson.of(options.json(), convergence, model()).toString();
     }
 
-    /** In a sweep an option may go with some values of another one alone. */
+    /** Validates the options. A sweep allows options without effect, since they may apply to only some combinations. */
     private Experiment experiment() {
         Experiment experiment = options.experiment();
         options.exchangeRules();
@@ -108,8 +111,8 @@ final class SimulateCommand implements Callable<Integer> {
                 options.exchangeRules(), options.runs(), options.seed(), workers, WireSize::bytesOf, progress);
     }
 
-    /** All combinations are looked at before the first one runs. */
-    private void stateDifference(PrintWriter out) {
+    /** Runs each combination of the swept values. Validates all of them before the first one runs. */
+    private void sweep(PrintWriter out) {
         if (json) {
             throw new BadArgumentException("--sweep always writes CSV, so --json cannot be used with it");
         }
@@ -144,11 +147,11 @@ final class SimulateCommand implements Callable<Integer> {
         return other;
     }
 
-    /** A line now and then, if it takes long. */
+    /** Returns a callback that prints the progress to stderr, at most every 5 seconds. */
     private IntConsumer progress(String which) {
         long[] last = {System.nanoTime()};
         return done -> {
-            if (System.nanoTime() - last[0] > QUIET_NANOS && done < options.runs()) {
+            if (System.nanoTime() - last[0] > PROGRESS_INTERVAL_NANOS && done < options.runs()) {
                 last[0] = System.nanoTime();
                 PrintWriter err = spec.commandLine().getErr();
                 err.println("simulate: " + which + done + " of " + options.runs() + " runs");

@@ -18,17 +18,17 @@ record Spread(List<Duration> delays) {
         }
     }
 
-    /** The first to see it. */
+    /** The delay of the first node that saw the write. */
     Duration first() {
         return delays.get(0);
     }
 
-    /** The last to see it. */
+    /** The delay of the last node that saw the write. */
     Duration last() {
         return delays.get(delays.size() - 1);
     }
 
-    /** Of the times until the last had seen it; of two in the middle the longer. */
+    /** Returns the median of the {@link #last()} delays; for an even count, the upper median. */
     static Duration median(Collection<Spread> spreads) {
         List<Duration> ascending = spreads.stream().map(Spread::last).sorted().toList();
         return ascending.get(ascending.size() / 2);

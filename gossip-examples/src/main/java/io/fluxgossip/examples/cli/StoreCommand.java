@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The file in which a node keeps its durable topics. */
+/** The command {@code gossip store}, which checks, dumps, restores or edits the file with a node's durable topics. */
 @Command(
         name = "store",
         description = "Checks the file with the durable topics of a stopped node, and prints the number of keys."
@@ -43,7 +43,7 @@ final class StoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** One of them. */
+    /** The options that exclude each other. */
     private static final class Task {
         @Option(names = "--dump", description = "Print each key with its value as a JSON line.")
         private boolean dump;

@@ -16,15 +16,15 @@ record SweepOption(String name, List<String> values) {
         values = List.copyOf(values);
     }
 
-    /** Each value of the first with each value of the second, and so on: what to add to the other arguments. */
+    /** Returns the cartesian product of the values, each combination as a list of command-line arguments. */
     static List<List<String>> grid(List<SweepOption> sweeps) {
         List<List<String>> grid = List.of(List.of());
-        for (SweepOption stateDifference : sweeps) {
+        for (SweepOption sweep : sweeps) {
             List<List<String>> wider = new ArrayList<>();
             for (List<String> point : grid) {
-                for (String value : stateDifference.values()) {
+                for (String value : sweep.values()) {
                     List<String> next = new ArrayList<>(point);
-                    next.add("--" + stateDifference.name());
+                    next.add("--" + sweep.name());
                     next.add(value);
                     wider.add(next);
                 }

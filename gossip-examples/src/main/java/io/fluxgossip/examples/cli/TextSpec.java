@@ -29,7 +29,7 @@ record TextSpec(String name, Mode mode, Function<GossipNode, TextTopic> on) {
         return new TextSpec(spec.name(), spec.config().mode(), on);
     }
 
-    /** As the page sees it. */
+    /** Returns this topic in the form that the page observes. */
     Watched watched() {
         return new Watched(name, node -> on.apply(node).topic());
     }

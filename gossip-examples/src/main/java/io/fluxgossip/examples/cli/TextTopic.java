@@ -9,42 +9,39 @@ import io.fluxgossip.model.Version;
 import java.util.Optional;
 import reactor.core.publisher.Mono;
 
-/**
- * Reads and writes a topic of any kind as text. A command that its kind does not support gets a list of those that it
- * does.
- */
+/** Reads and writes a topic of any kind as text. An unsupported command fails with a list of the supported ones. */
 sealed interface TextTopic {
 
     ReadableTopic<String, ?> topic();
 
     default Mono<Version> put(String key, String value, Put how) {
-        throw cannot("put");
+        throw unsupported("put");
     }
 
     /** Deletes a key, if it has this version, or in any case if that is empty. */
     default Mono<Version> remove(String key, Optional<Version> expected) {
-        throw cannot("remove");
+        throw unsupported("remove");
     }
 
-    /** Counts up, or adds an element. */
+    /** Adds a number to a counter, or an element to a set. */
     default Mono<Version> add(String key, String value) {
-        throw cannot("add");
+        throw unsupported("add");
     }
 
     /** Removes an element. */
     default Mono<Version> discard(String key, String element) {
-        throw cannot("discard");
+        throw unsupported("discard");
     }
 
-    /** What it takes. */
+    /** Returns the syntax of the write commands that this kind of topic supports. */
     String usage();
 
-    private BadLineException cannot(String verb) {
+    private BadLineException unsupported(String verb) {
         return new BadLineException(
                 "'" + verb + "' is not supported by topic '" + topic().name() + "'; use: " + usage());
     }
 
-    /** The last writer wins. */
+    /** A topic of values, in which the last writer wins. */
     record Plain(Topic<String, String> topic) implements TextTopic {
 
         @Override
@@ -63,7 +60,7 @@ sealed interface TextTopic {
         }
     }
 
-    /** Numbers are added up. */
+    /** A topic of counters. */
     record Counter(CounterTopic<String> topic) implements TextTopic {
 
         @Override
@@ -81,7 +78,7 @@ sealed interface TextTopic {
         }
     }
 
-    /** Each key has a set. */
+    /** A topic of sets. */
     record Elements(SetTopic<String, String> topic) implements TextTopic {
 
         @Override

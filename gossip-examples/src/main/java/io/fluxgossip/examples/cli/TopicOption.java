@@ -44,7 +44,7 @@ record TopicOption(String name, ModeName mode) {
         return TopicSpec.events(name, Codec.utf8()).mode(mode.every(interval));
     }
 
-    /** For picocli. */
+    /** Parses the option for picocli. */
     static final class Converter implements ITypeConverter<TopicOption> {
 
         @Override

@@ -22,20 +22,20 @@ enum Verb {
     LEAVE("leave", 0, 0);
 
     private final String usage;
-    private final int least;
-    private final int most;
+    private final int minArguments;
+    private final int maxArguments;
 
-    Verb(String usage, int least, int most) {
+    Verb(String usage, int minArguments, int maxArguments) {
         this.usage = usage;
-        this.least = least;
-        this.most = most;
+        this.minArguments = minArguments;
+        this.maxArguments = maxArguments;
     }
 
     static Optional<Verb> named(String word) {
         return Stream.of(values()).filter(verb -> verb.word().equals(word)).findFirst();
     }
 
-    /** All of them, with what they take. */
+    /** Returns the syntax of all commands. */
     static String usages() {
         return Stream.of(values()).map(verb -> verb.usage).collect(Collectors.joining(", "));
     }
@@ -49,6 +49,6 @@ enum Verb {
     }
 
     boolean takes(List<String> arguments) {
-        return arguments.size() >= least && arguments.size() <= most;
+        return arguments.size() >= minArguments && arguments.size() <= maxArguments;
     }
 }

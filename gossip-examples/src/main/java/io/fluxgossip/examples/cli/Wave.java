@@ -16,13 +16,13 @@ final class Wave {
     private static final int NODES = 24;
     private static final long SEED = 7;
     private static final Duration STEP = Duration.ofMillis(5);
-    private static final Duration GETTING_READY = Duration.ofSeconds(20);
+    private static final Duration WARM_UP = Duration.ofSeconds(20);
 
-    /** Seconds until it begins anew. */
+    /** Length of one loop of the animation, in seconds. */
     private static final double LENGTH = 7;
 
-    /** Seconds before anything happens. */
-    private static final double REST = 0.7;
+    /** Pause before the write in each loop, in seconds. */
+    private static final double LEAD_IN = 0.7;
 
     private Wave() {}
 
@@ -44,7 +44,7 @@ final class Wave {
         try (SimulatedCluster cluster = SimulatedCluster.of(NODES, SEED)) {
             cluster.latency(Duration.ofMillis(5), Duration.ofMillis(40));
             List<Topic<String, String>> topics = cluster.topics(spec);
-            cluster.advance(GETTING_READY);
+            cluster.advance(WARM_UP);
             topics.get(0).put("dark-mode", "on").block();
             double[] arrivals = new double[NODES];
             Arrays.fill(arrivals, Double.NaN);
@@ -76,7 +76,7 @@ final class Wave {
                     centre + 90 * Math.cos(angle),
                     112 + 90 * Math.sin(angle),
                     LENGTH,
-                    (REST + arrivals[node]) / LENGTH);
+                    (LEAD_IN + arrivals[node]) / LENGTH);
         }
     }
 

@@ -23,10 +23,10 @@ final class WriteObserver {
     }
 
     Disposable watchFor(String key, String value) {
-        return topic.changes().subscribe(change -> look(change, key, value));
+        return topic.changes().subscribe(change -> onChange(change, key, value));
     }
 
-    private void look(Change<String, String> change, String key, String value) {
+    private void onChange(Change<String, String> change, String key, String value) {
         if (change instanceof Change.CaughtUp) {
             ready.complete(null);
         } else if (change instanceof Change.Put<String, String> put
@@ -36,12 +36,12 @@ final class WriteObserver {
         }
     }
 
-    /** Done when all that was there before has been seen. */
+    /** Completes when the subscriber has received the entries that existed before. */
     CompletableFuture<Void> ready() {
         return ready;
     }
 
-    /** Done with the {@link System#nanoTime()} of the sight. */
+    /** Completes with the {@link System#nanoTime()} at which the subscriber received the write. */
     CompletableFuture<Long> seen() {
         return seen;
     }

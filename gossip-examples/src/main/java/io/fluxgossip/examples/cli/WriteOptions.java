@@ -19,26 +19,26 @@ record WriteOptions(Map<String, String> given) {
 
     private static final Set<String> FLAGS = Set.of("--owned", "--if-absent");
     private static final Set<String> WITH_VALUE = Set.of("--ttl", "--if-version", "--ack", "--within", "--to");
-    private static final Set<String> OF_EVENTS = Set.of("--to", "--ack", "--within");
+    private static final Set<String> EVENT_OPTIONS = Set.of("--to", "--ack", "--within");
     private static final Duration WITHIN = Duration.ofSeconds(2);
 
     WriteOptions {
         given = Map.copyOf(given);
     }
 
-    /** What was read, and the rest of the line. */
+    /** The parsed options, and the rest of the line. */
     record Read(WriteOptions options, String rest) {}
 
     static Read read(String line) {
         Map<String, String> given = new LinkedHashMap<>();
         String rest = line;
         while (rest.startsWith("--")) {
-            String[] option = firstOf(rest);
+            String[] option = splitFirstWord(rest);
             if (FLAGS.contains(option[0])) {
                 given.put(option[0], "");
                 rest = option[1];
             } else if (WITH_VALUE.contains(option[0])) {
-                String[] value = firstOf(option[1]);
+                String[] value = splitFirstWord(option[1]);
                 given.put(option[0], value[0]);
                 rest = value[1];
             } else {
@@ -57,10 +57,10 @@ record WriteOptions(Map<String, String> given) {
         }
         within();
         for (String option : given.keySet()) {
-            boolean isOfEvent = verb == Verb.PUBLISH;
-            if (isOfEvent ? !OF_EVENTS.contains(option) : option.equals("--to")) {
+            boolean isPublish = verb == Verb.PUBLISH;
+            if (isPublish ? !EVENT_OPTIONS.contains(option) : option.equals("--to")) {
                 throw new BadLineException("'" + option + "' is not an option of " + verb.word()
-                        + (isOfEvent ? "; options are --to a,b, --ack all|holders|majority|N, --within 2s" : ""));
+                        + (isPublish ? "; options are --to a,b, --ack all|holders|majority|N, --within 2s" : ""));
             }
         }
     }
@@ -75,8 +75,8 @@ record WriteOptions(Map<String, String> given) {
         return To.members(all[0], Arrays.copyOfRange(all, 1, all.length));
     }
 
-    /** The first word, and what is behind it. */
-    private static String[] firstOf(String line) {
+    /** Splits a line into its first word and the rest. */
+    private static String[] splitFirstWord(String line) {
         String[] parts = line.split("\\s+", 2);
         return parts.length < 2 ? new String[] {parts[0], ""} : parts;
     }
@@ -97,7 +97,10 @@ record WriteOptions(Map<String, String> given) {
         return expected.isPresent() ? how.ifVersion(expected.get()) : how;
     }
 
-    /** The version that the key must have, of which people type the timestamp; empty if it makes no difference. */
+    /**
+     * Returns the version that {@code --if-version} requires, which the user gives as its timestamp; empty without that
+     * option.
+     */
     Optional<Version> expected(@Nullable Version last) {
         String timestamp = given.get("--if-version");
         if (timestamp == null) {
@@ -110,7 +113,7 @@ record WriteOptions(Map<String, String> given) {
         return Optional.of(last);
     }
 
-    /** Who has to hold the write before there is a reply; empty if nobody else has. */
+    /** Returns the members that must hold the write before the reply; empty without {@code --ack}. */
     Optional<Ack> ack() {
         return Optional.ofNullable(given.get("--ack")).map(WriteOptions::ack);
     }

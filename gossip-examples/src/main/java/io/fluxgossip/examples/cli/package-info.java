@@ -1,4 +1,4 @@
-/** The command line: one node, or a whole cluster for show. {@link io.fluxgossip.examples.cli.Main} is the way in. */
+/** The command line. Its entry point is {@link io.fluxgossip.examples.cli.Main}. */
 @NullMarked
 package io.fluxgossip.examples.cli;
 
