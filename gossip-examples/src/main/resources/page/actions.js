@@ -1,16 +1,16 @@
-// What the buttons do: each sends one action, and shows the answer beside itself.
+// Handles the forms: each button sends one action to the server, and the form shows the answer.
 import { write } from './text.js';
 
 const token = document.querySelector('meta[name="gossip-token"]').content;
 const topics = document.getElementById('topic');
 const said = document.getElementById('said');
 
-/** Tells people who do not see the page what happened. */
+/** Announces a text to screen readers. */
 export function say(text) {
   said.textContent = text;
 }
 
-/** Returns what was done, in words; throws an error that says why nothing was. */
+/** Sends an action, and returns the server's description of the result. Throws an error with the reason if it fails. */
 export async function act(action) {
   let response;
   try {
@@ -56,14 +56,14 @@ for (const select of network.querySelectorAll('select')) {
     answer(network, { do: 'network', [select.name]: select.value }));
 }
 
-/** The node that forms speak of. */
+/** Selects a node in all forms. */
 export function choose(name) {
   for (const select of document.querySelectorAll('select[name="node"]')) {
     select.value = name;
   }
 }
 
-/** Shows the forms where actions are allowed, with the nodes and the settings that there are. */
+/** Updates the forms with the current nodes and settings, and hides them if actions are not allowed. */
 export function follow(frame) {
   for (const form of document.querySelectorAll('form[data-acts]')) {
     form.hidden = !frame.open;
@@ -77,8 +77,8 @@ export function follow(frame) {
     }
   }
   if (frame.network) {
-    follows(network.latency, frame.network.latency);
-    follows(network.loss, frame.network.loss);
+    updateSelect(network.latency, frame.network.latency);
+    updateSelect(network.loss, frame.network.loss);
   }
   const topic = frame.topics.find(one => one.name === topics.value);
   const text = !topic ? ''
@@ -86,8 +86,8 @@ export function follow(frame) {
   write(document.getElementById('mode-now'), text);
 }
 
-/** Another browser may have changed it. Nothing changes under the hand of somebody who chooses. */
-function follows(select, value) {
+/** Shows a setting that another browser may have changed, unless the user is editing the field. */
+function updateSelect(select, value) {
   if (document.activeElement !== select && select.value !== String(value)) {
     select.value = String(value);
   }

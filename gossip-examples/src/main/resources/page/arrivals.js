@@ -1,4 +1,4 @@
-// The last writes as curves: how many of the nodes had each after how long, beside what the simulator expects.
+// Plots the last writes as the share of nodes reached over time, together with the simulator's prediction.
 import uPlot from './uPlot.esm.js';
 
 const WRITES = 5;
@@ -7,7 +7,7 @@ const place = document.getElementById('arrivals');
 let chart;
 let drawn = '';
 
-/** What the simulator says of such a cluster, by its inputs; none while it is at work. */
+/** The simulator's curves, by their inputs; undefined while the simulation is running. */
 const expected = new Map();
 
 export function show(frame, topic) {
@@ -29,7 +29,7 @@ export function show(frame, topic) {
   draw(writes, [times, ...shares, times.map(time => byTime.get(time) ?? null)]);
 }
 
-/** Asks once for each kind of cluster. */
+/** Returns the predicted curve. Runs the simulator once for each combination of inputs. */
 function expectation(frame, topic) {
   const mode = frame.topics.find(one => one.name === topic)?.mode ?? 'sync';
   const latency = document.querySelector('#network select[name=latency]').value;
@@ -48,7 +48,7 @@ function expectation(frame, topic) {
   return expected.get(key);
 }
 
-/** The newest is the strongest. */
+/** Draws the chart, with the newest write emphasized. */
 function draw(writes, data) {
   const style = getComputedStyle(document.documentElement);
   const ink = style.getPropertyValue('--ink');

@@ -1,4 +1,4 @@
-// One node from near: whom it knows, what it holds, what it has counted. Asked for once a second while it is shown.
+// The details of one node: its members, entries and counters. They are fetched once a second while they are shown.
 
 const PACE = 1000;
 
@@ -14,10 +14,10 @@ export function toggle(name) {
   if (shown !== undefined) {
     panel.parentElement.scrollIntoView({ block: 'nearest' });
   }
-  look();
+  refresh();
 }
 
-async function look() {
+async function refresh() {
   const name = shown;
   if (name === undefined) {
     return;
@@ -33,7 +33,7 @@ async function look() {
       fill('counters', closeup.counters);
     }
   } catch {
-    // The page says already that the server does not answer.
+    // main.js already reports that the server does not answer.
   }
 }
 
@@ -47,5 +47,5 @@ function fill(id, values = {}) {
   }));
 }
 
-setInterval(look, PACE);
-topics.addEventListener('change', look);
+setInterval(refresh, PACE);
+topics.addEventListener('change', refresh);

@@ -8,16 +8,16 @@ import { groupsOf } from './view.js';
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-/** Beyond so many nodes those with the same value share a box. */
-const MOST_BOXES = 20;
+/** Largest number of nodes with a box each. With more, nodes with the same value share a box. */
+const MAX_BOXES = 20;
 
-/** Dashed lines across a cut are drawn for so many nodes at most. */
-const MOST_ACROSS = 12;
+/** Largest number of nodes for which dashed lines are drawn across a cut. */
+const MAX_NODES_ACROSS = 12;
 
-/** A write that took less is shown as if it had taken this long: nobody sees a millisecond. */
+/** Shortest duration of the animation of a write. Faster writes are slowed down to it. */
 const VISIBLE_MILLIS = 900;
 
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 function line(attributes, parent, name = 'line') {
   const made = document.createElementNS(SVG, name);
@@ -52,7 +52,7 @@ export class Cluster {
     const single = sides.map(side => side.map(node => ({ id: node.name, text: node.text, members: [node] })));
     const place = boxes => arrange(boxes.map(side => side.map(box => box.id)), width, height);
     let boxes = single;
-    let layout = view.nodes.length <= MOST_BOXES ? place(single) : undefined;
+    let layout = view.nodes.length <= MAX_BOXES ? place(single) : undefined;
     if (!layout) {
       boxes = sides.map(grouped);
       layout = place(boxes) ?? place(boxes = boxes.map(mostFrequent));
@@ -63,7 +63,7 @@ export class Cluster {
     this.replay(view.write, links);
   }
 
-  /** Boxes move only if others are there, or the sides or the size of the picture have changed. */
+  /** Positions the boxes. Does nothing unless the boxes, the sides or the size of the picture have changed. */
   arrange(boxes, layout, width, height) {
     const state = JSON.stringify([boxes.map(box => box.id), width, height, layout?.borders]);
     if (state === this.arranged) {
@@ -134,7 +134,7 @@ export class Cluster {
     box.value.textContent = text;
   }
 
-  /** One that carries pushes is strong; one over which updates are only announced is dotted. */
+  /** Draws the connections: bold if they carry pushes, dotted if they carry only announcements. */
   connect(view, links) {
     const now = new Map();
     for (const link of links) {
@@ -143,7 +143,7 @@ export class Cluster {
       now.set(pair, { pushes: sum.pushes + link.pushes, announcements: sum.announcements + link.announcements });
     }
     const across = new Set();
-    if (view.nodes.length <= MOST_ACROSS && view.sides.length > 0) {
+    if (view.nodes.length <= MAX_NODES_ACROSS && view.sides.length > 0) {
       view.nodes.forEach((one, place) => view.nodes.slice(place + 1)
         .filter(other => other.side !== one.side && one.isUp && other.isUp)
         .forEach(other => across.add([one.name, other.name].sort().join('\n'))));
@@ -170,7 +170,7 @@ export class Cluster {
     this.sent = now;
   }
 
-  /** Lines stay while the connection does: twenty nodes have hundreds. */
+  /** Returns the line of a connection. Lines are reused between frames, since twenty nodes have 190 of them. */
   line(pair) {
     if (!this.drawnLines.has(pair)) {
       const [one, other] = pair.split('\n').map(name => this.layout.places.get(name));
@@ -179,10 +179,7 @@ export class Cluster {
     return this.drawnLines.get(pair);
   }
 
-  /**
-   * The last write reaches one node after the other, slowed down until it can be seen. A dot moves along each connection
-   * that carried it.
-   */
+  /** Animates the last write in slow motion, with a dot that moves along each connection that carried it. */
   replay(write, links) {
     const counts = new Map(links.map(link => [`${link.from}\n${link.to}`, link.pushes]));
     const [before = counts] = this.counts;
@@ -200,7 +197,7 @@ export class Cluster {
     const took = Math.max(0, ...Object.values(write.arrivals));
     this.slower = took > 0 && took < VISIBLE_MILLIS ? VISIBLE_MILLIS / took : 1;
     for (const [name, millis] of Object.entries(write.arrivals)) {
-      if (!seen.has(name) && !calm.matches) {
+      if (!seen.has(name) && !reducedMotion.matches) {
         this.move(carrierOf(name, write, counts, this.base), name, write.arrivals);
         this.boxes.get(name)?.button.animate(
           [{ outlineColor: 'var(--accent)', outlineOffset: '0' }, { outlineColor: 'transparent', outlineOffset: '1rem' }],
@@ -214,7 +211,7 @@ export class Cluster {
 
   move(from, to, arrivals) {
     const [start, end] = [from, to].map(name => this.layout.places.get(name));
-    if (!start || !end || this.lines.querySelectorAll('.dot').length > MOST_BOXES) {
+    if (!start || !end || this.lines.querySelectorAll('.dot').length > MAX_BOXES) {
       return;
     }
     const dot = line({ class: 'dot', r: 6 }, this.lines, 'circle');
@@ -249,7 +246,7 @@ function grouped(side) {
   return groupsOf(side).map(group => ({ ...group, id: `${side[0].side}\n${group.text}` }));
 }
 
-/** Two boxes fit everywhere: the largest group, and all others. */
+/** Reduces the groups to two boxes, the largest group and all others, for when more do not fit. */
 function mostFrequent(groups) {
   const [first, ...others] = groups;
   const members = others.flatMap(group => group.members);

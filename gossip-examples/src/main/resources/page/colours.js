@@ -1,4 +1,4 @@
-// Equal values have equal colours. The text of a value always stands beside its colour.
+// Assigns equal colours to equal values. The page always shows the value as text too.
 
 /** Eight colours that colour-blind people can tell apart: those of Okabe and Ito, with grey for black. */
 const NAMED = new Map(Object.entries({
@@ -21,7 +21,7 @@ export function colourOf(value) {
   return colour;
 }
 
-/** One that the last values do not have. Pages that show the same values begin with the same colour. */
+/** Picks a colour that no recent value has. The search starts at a hash of the value, so browsers tend to agree. */
 function free(value) {
   const start = [...value].reduce((hash, letter) => (31 * hash + letter.codePointAt(0)) % 65521, 7) % PALETTE.length;
   const recent = [...used.values()].slice(1 - PALETTE.length);

@@ -1,9 +1,9 @@
-// Leads through the three uses and a partition. Each step acts on the cluster, and says what happened then.
+// The guided tour: three uses and a partition. Each step acts on the cluster, and then reports the result.
 import { act, say } from './actions.js';
 import { duration, list } from './text.js';
 import { costOf, show as showResult } from './uses.js';
 
-/** A step that has no result by then says so, and the next one can begin. */
+/** Milliseconds after which a step without a result reports "not yet", so that the next one can begin. */
 const LIMIT = 15_000;
 
 /** Seconds for which users move, and for which each mode is measured. */
@@ -116,7 +116,7 @@ const STEPS = [
   },
 ];
 
-/** What the steps that are done have said. */
+/** The result text of each finished step. */
 let results = [];
 
 /** The step whose code and result are shown: the one that began last. */
@@ -145,7 +145,7 @@ function show() {
   button.textContent = STEPS[results.length]?.button ?? 'Begin again';
 }
 
-/** Keeps the guide in step with the cluster; hidden where the page only looks on. */
+/** Updates the guide for a new frame. The guide is hidden on a read-only page. */
 export function follow(view) {
   panel.hidden = !view.uses;
   newest = view;

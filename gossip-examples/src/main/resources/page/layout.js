@@ -1,4 +1,4 @@
-// Where the boxes of the nodes stand: each side of a cut network in a column of its own.
+// Computes the positions of the nodes' boxes. Each side of a partition has its own column.
 
 const BOX = { width: 136, height: 58 };
 const SMALLEST = 0.75;
@@ -8,11 +8,11 @@ const BESIDE_CUT = 14;
 const JAG = { height: 28, width: 9 };
 
 /**
- * The largest boxes that fit.
+ * Finds the layout with the largest boxes that fit.
  *
  * @param sides names of the boxes of each side
- * @returns their scale, the middle of each box by its name, and where the lines between the sides are; undefined if they do
- * not fit
+ * @returns their scale, the middle of each box by its name, and where the lines between the sides are; undefined if
+ *     they do not fit
  */
 export function arrange(sides, width, height) {
   for (let scale = 1; scale >= SMALLEST; scale -= STEP) {
@@ -49,7 +49,7 @@ function attempt(sides, width, height, scale) {
   return { scale, places, borders: borders.slice(0, -1) };
 }
 
-/** Evenly, the first on the left, or at the top of a narrow column. */
+/** Places the boxes evenly on an ellipse, starting on the left, or at the top in a narrow column. */
 function ellipse(names, column, box) {
   const start = column.width > column.height ? Math.PI : -Math.PI / 2;
   const across = names.length === 1 ? 0 : (column.width - box.width) / 2;
@@ -60,7 +60,7 @@ function ellipse(names, column, box) {
   });
 }
 
-/** One below the other. */
+/** Places the boxes one below the other. */
 function stack(names, column, box) {
   const apart = names.length === 1 ? 0 : (column.height - box.height) / (names.length - 1);
   return names.map((name, index) => ({ x: column.middle, y: apart * (index - (names.length - 1) / 2) }));

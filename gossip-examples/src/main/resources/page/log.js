@@ -1,7 +1,7 @@
 // Lists what happened while this page was open: writes, cuts, and nodes that stopped or started.
 import { write } from './text.js';
 
-const MOST = 8;
+const MAX_ENTRIES = 8;
 
 const entries = document.getElementById('log');
 
@@ -19,25 +19,25 @@ export function follow(view) {
       lastWrite = number;
     }
     if (writes.has(number)) {
-      tell(writes.get(number), fate.text);
+      setText(writes.get(number), fate.text);
     }
   }
   const states = new Map(view.nodes.map(node => [node.name, node.state]));
   const sides = view.sides.map(side => side.join(', ')).join(' | ');
   if (before) {
     if (sides !== before.sides) {
-      tell(add(), sides === '' ? 'The network is whole again.' : `The network is cut: ${sides}`);
+      setText(add(), sides === '' ? 'The network is whole again.' : `The network is cut: ${sides}`);
     }
     for (const [name, state] of states) {
       if (before.states.get(name) !== state) {
-        tell(add(), `${name} is ${state}`);
+        setText(add(), `${name} is ${state}`);
       }
     }
   }
   before = { states, sides };
 }
 
-/** A recording shows other things: its entries begin anew, and so do those of the live page after it. */
+/** Clears the log, for a switch to another topic or between a recording and the live cluster. */
 export function clear() {
   entries.replaceChildren();
   writes.clear();
@@ -51,7 +51,7 @@ function add() {
   time.textContent = new Date().toLocaleTimeString('en-GB');
   item.append(time, document.createElement('span'));
   entries.prepend(item);
-  if (entries.children.length > MOST) {
+  if (entries.children.length > MAX_ENTRIES) {
     const last = entries.lastElementChild;
     last.remove();
     writes.forEach((one, number) => one === last && writes.delete(number));
@@ -59,6 +59,6 @@ function add() {
   return item;
 }
 
-function tell(item, text) {
+function setText(item, text) {
   write(item.lastElementChild, text);
 }

@@ -19,7 +19,7 @@ const cluster = new Cluster();
 const lost = document.getElementById('lost');
 const topics = document.getElementById('topic');
 
-/** What is drawn, and whether it is a recording. */
+/** The frame that is shown, and whether it is from a recording. */
 let shown;
 
 function show(frame) {
@@ -36,7 +36,7 @@ function show(frame) {
   }
   const view = viewOf(frame, topics.value);
   cluster.show(view, frame.links);
-  tell(frame, view, cluster.slower);
+  showSummary(frame, view, cluster.slower);
   followLog(view);
   if (played) {
     showRecording(played, topics.value);
@@ -50,7 +50,7 @@ function show(frame) {
   followActions(frame);
 }
 
-function tell(frame, view, slower) {
+function showSummary(frame, view, slower) {
   write(document.getElementById('agreement'), view.summary);
   write(document.getElementById('took'), view.fate.large);
   write(document.getElementById('took-what'), view.fate.small);
@@ -67,10 +67,10 @@ topics.addEventListener('change', () => {
   show(shown.frame);
 });
 
-/** The newest frame, as long as it is not drawn. Of several that came together only the last is read. */
+/** The newest frame that is not drawn yet. Of several frames between two repaints, only the last is parsed. */
 let newest;
 
-/** Receives frames, and begins anew when the connection is lost: browsers give up after some failures. */
+/** Receives frames, and reconnects when the connection is lost, since browsers give up after some kinds of failure. */
 function listen() {
   const frames = new EventSource('frames');
   frames.onopen = () => {
@@ -92,7 +92,7 @@ function listen() {
   };
 }
 
-/** A server that has started again knows another token. */
+/** Reloads the page if the server has restarted, since the old token is then invalid. */
 async function reloadIfRestarted() {
   const page = new DOMParser().parseFromString(await (await fetch('./')).text(), 'text/html');
   const token = from => from.querySelector('meta[name="gossip-token"]')?.content;
@@ -109,7 +109,7 @@ function showNewest() {
   }
 }
 
-/** The fragment names the view; what stands behind a question mark belongs to the simulator. */
+/** Shows the view that the URL fragment names. The part after a question mark holds the inputs of the simulator. */
 function showView() {
   const wanted = location.hash.slice(1).split('?')[0] || 'cluster';
   for (const view of ['cluster', 'simulator']) {

@@ -9,7 +9,7 @@ const moment = document.getElementById('moment');
 const play = document.getElementById('play');
 const live = document.getElementById('live');
 const clock = document.getElementById('clock');
-const complaint = document.getElementById('answer');
+const errorText = document.getElementById('answer');
 
 let recording;
 let playing;
@@ -31,7 +31,7 @@ export function prepare(show) {
     play.textContent = 'Play';
   };
   file.addEventListener('change', async () => {
-    complaint.textContent = '';
+    errorText.textContent = '';
     try {
       const opened = await Recording.read(file.files[0]);
       stop();
@@ -41,7 +41,7 @@ export function prepare(show) {
       controls.hidden = false;
       showMoment();
     } catch (failure) {
-      complaint.textContent = failure.message;
+      errorText.textContent = failure.message;
     }
   });
   moment.addEventListener('input', showMoment);

@@ -1,21 +1,21 @@
-// A file that was recorded: what there was to see at any moment of it. The same moment shows the same, always.
+// A recording, from which the frame at any moment can be rebuilt. The result does not depend on earlier seeks.
 
-/** Events between two states that are kept, so that no moment is far from one of them. */
-const APART = 200;
+/** Number of events between two snapshots of the state, which limits the work for a seek. */
+const SNAPSHOT_EVERY = 200;
 
-/** Lines that are read without a pause. */
-const AT_ONCE = 1000;
+/** Number of lines that are parsed before yielding to the browser. */
+const LINES_PER_BATCH = 1000;
 
-/** As many writes of a topic as a live page remembers. */
+/** Number of writes per topic in a frame, as on a live page. */
 const WRITES = 16;
 
 export class Recording {
-  /** Reads a file of a recorder; throws if it is none. */
+  /** Reads a recording. Throws if the file is not one. */
   static async read(file) {
     const lines = (await file.text()).split('\n').filter(line => line !== '');
     const events = [];
-    for (let from = 0; from < lines.length; from += AT_ONCE) {
-      for (const [place, line] of lines.slice(from, from + AT_ONCE).entries()) {
+    for (let from = 0; from < lines.length; from += LINES_PER_BATCH) {
+      for (const [place, line] of lines.slice(from, from + LINES_PER_BATCH).entries()) {
         try {
           events.push(JSON.parse(line));
         } catch {
@@ -40,7 +40,7 @@ export class Recording {
     this.kept = [];
     let state = { nodes: new Map(), links: new Map(), topics: new Map() };
     events.forEach((event, place) => {
-      if (place % APART === 0) {
+      if (place % SNAPSHOT_EVERY === 0) {
         this.kept.push({ nodes: new Map(state.nodes), links: new Map(state.links), topics: new Map(state.topics) });
       }
       if (event.what === 'write') {
@@ -57,14 +57,14 @@ export class Recording {
     return this.end - this.begun;
   }
 
-  /** What a live page would have shown so many milliseconds after the beginning. */
+  /** Returns the frame at this number of milliseconds after the beginning. */
   frame(millis) {
     const at = this.begun + millis;
     const passed = until(this.events, at);
-    const nearest = Math.min(this.kept.length - 1, Math.floor(passed / APART));
+    const nearest = Math.min(this.kept.length - 1, Math.floor(passed / SNAPSHOT_EVERY));
     const kept = this.kept[nearest];
     const state = { nodes: new Map(kept.nodes), links: new Map(kept.links), topics: new Map(kept.topics) };
-    for (let place = nearest * APART; place < passed; place++) {
+    for (let place = nearest * SNAPSHOT_EVERY; place < passed; place++) {
       apply(this.events[place], state);
     }
     const writes = [...this.writes.values()].flatMap(ofTopic => {
@@ -81,7 +81,7 @@ export class Recording {
   }
 }
 
-/** How many of these have happened by then. */
+/** Returns the number of events at or before this time, by binary search. */
 function until(events, at) {
   let low = 0;
   let high = events.length;
@@ -96,13 +96,15 @@ function until(events, at) {
   return low;
 }
 
-/** As far as it had come. */
+/** Returns a write with only the arrivals up to this time. */
 function arrived(write, at) {
   const arrivals = Object.entries(write.arrivals).filter(([, millis]) => write.at + millis <= at);
   return { ...write, arrivals: Object.fromEntries(arrivals) };
 }
 
-/** What is in the maps is never changed, only replaced, since kept states share it. */
+/**
+ * Applies an event to a state. Replaces the values in the maps instead of modifying them, since snapshots share them.
+ */
 function apply(event, { nodes, links, topics }) {
   if (event.what === 'member') {
     const before = nodes.get(event.node) ?? { name: event.node, prints: {}, keys: {} };

@@ -1,4 +1,4 @@
-// Runs experiments on the server. The address holds their inputs, so a link shows the same again.
+// Runs experiments on the server. The URL holds their inputs, so a link reproduces the results.
 import { drawing, figures } from './drawing.js';
 
 const form = document.getElementById('experiment');
@@ -9,17 +9,17 @@ const failure = document.getElementById('failure');
 
 const clear = document.getElementById('clear');
 
-/** As many results share a chart. */
-const MOST = 4;
+/** Largest number of results in one chart. */
+const MAX_RESULTS = 4;
 
 const UNITS = { ms: 1, s: 1000, m: 60_000 };
 
 const models = document.getElementById('models');
 
-/** How exchanges are without the options for models. Links leave these values out. */
+/** The defaults of the options for models. Links omit these values. */
 const PLAIN = { partners: '1', 'loss-of': 'messages', 'failed-exchanges': '0', answers: '' };
 
-/** What a page without inputs opens with: both modes as they are by default. */
+/** The experiments that run if the URL has no inputs: both modes with their defaults. */
 const EXAMPLES = [
   { mode: 'sync', dissemination: 'auto' },
   { mode: 'async' },
@@ -27,11 +27,11 @@ const EXAMPLES = [
 
 let running;
 
-/** What is shown last, and what it is compared with. Each has its inputs and a result. */
+/** The latest experiment, and those kept for comparison. Each has its inputs and a result. */
 let shown;
 let kept = [];
 
-/** Whether the examples are shown; they make room for the first experiment of somebody. */
+/** Whether the examples are shown. The user's first experiment replaces them. */
 let isExample = false;
 
 export function prepare() {
@@ -55,7 +55,7 @@ export function prepare() {
   follow();
 }
 
-/** A link with inputs runs them, after those that they are compared with. Without inputs there are examples. */
+/** Runs the experiments in the URL, or the examples if it has none. */
 async function follow() {
   const [view, query] = location.hash.slice(1).split('?');
   if (view !== 'simulator' || (query ? query === shown?.address : shown || running)) {
@@ -73,9 +73,9 @@ async function follow() {
   }
 }
 
-/** The experiments of a link; the last one is in the form, too. */
+/** Returns the experiments in a URL, and fills in the form with the last one. */
 function linked(address) {
-  const others = address.getAll('beside').slice(1 - MOST).map(beside => new URLSearchParams(beside));
+  const others = address.getAll('beside').slice(1 - MAX_RESULTS).map(beside => new URLSearchParams(beside));
   address.delete('beside');
   form.reset();
   form.elements.dissemination.value = 'rumor';
@@ -88,7 +88,7 @@ function linked(address) {
   return [...others, inputs()];
 }
 
-/** Numbers as people write them: "1,5 s", "200" and "10 %". */
+/** Reads the form, and normalizes inputs such as "1,5 s", "200" and "10 %". */
 function inputs() {
   const fields = new URLSearchParams(new FormData(form));
   for (const name of ['interval', 'latency']) {
@@ -120,7 +120,7 @@ function plain(text) {
   return text.replace(/\s/g, '').replace(',', '.');
 }
 
-/** Done when there is a result, or none to come. */
+/** Runs an experiment. Resolves to true with its result, and to false if it fails or is cancelled. */
 function begin(inputs) {
   end();
   failure.textContent = '';
@@ -154,12 +154,12 @@ function begin(inputs) {
   });
 }
 
-/** The server stops when nobody listens. */
+/** Cancels the running experiment: the server stops it when the connection closes. */
 function end() {
   running?.(false);
 }
 
-/** Of several results the inputs in which they differ; of one the most important. */
+/** Labels a result with the inputs in which it differs from the others, or with its main inputs if it is alone. */
 function label(one, others) {
   const value = (result, name) => result.inputs.get(name) ?? PLAIN[name];
   const names = [...new Set([...one.inputs.keys(), ...Object.keys(PLAIN)])].filter(name => others.length > 0
@@ -186,11 +186,11 @@ function show() {
   offer('csv', csv(results), 'text/csv');
   offer('svg', picture, 'image/svg+xml');
   document.getElementById('downloads').hidden = false;
-  keep.disabled = kept.includes(shown) || kept.length >= MOST - 1;
+  keep.disabled = kept.includes(shown) || kept.length >= MAX_RESULTS - 1;
   clear.disabled = kept.length === 0;
 }
 
-/** @param heads which cells are heads: all of a column's, or the first of a row */
+/** @param heads 'col' makes all cells column headers; 'row' makes the first cell a row header */
 function row(texts, heads) {
   const made = document.createElement('tr');
   made.append(...texts.map((text, place) => {

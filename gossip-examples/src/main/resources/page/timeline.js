@@ -6,20 +6,20 @@ const LONGEST = 40_000;
 const SHORTEST = 1_000;
 const PACE = 250;
 const LABEL = 88;
-const MOST_LABELS = 12;
+const MAX_LABELS = 12;
 
 const canvas = document.getElementById('strips');
 
-/** Moments of a recording that are looked at. */
+/** Number of moments at which a recording is sampled. */
 const MOMENTS = 300;
 
-/** What there was to see, the oldest first: the time, the value of each node, and whether the network was cut. */
-let looks = [];
+/** The samples, oldest first: the time, the value of each node, and whether the network was cut. */
+let samples = [];
 
 /** The recording that is shown, if it is one, with the topic and the moment. */
 let played;
 
-function look(view, at) {
+function sample(view, at) {
   const values = new Map(view.nodes.map(node => [node.name, node.isUp ? node.value ?? '' : undefined]));
   if (view.uses && view.topic.name === 'flags' && view.topic.key === 'colour') {
     values.set('converged()', view.uses.converged ?? '');
@@ -29,35 +29,35 @@ function look(view, at) {
 
 export function follow(view) {
   const now = performance.now();
-  looks.push(look(view, now));
+  samples.push(sample(view, now));
   forgetOld(now);
 }
 
-/** Also while another view is shown, and nothing is drawn. */
+/** Drops samples that are too old to be drawn. Also runs while the timeline is hidden, to bound its memory. */
 function forgetOld(now) {
-  while (looks.length > 1 && looks[1].at < now - LONGEST) {
-    looks.shift();
+  while (samples.length > 1 && samples[1].at < now - LONGEST) {
+    samples.shift();
   }
 }
 
 /** Shows a recording from its beginning to its end, with the moment that is played. */
 export function showRecording({ recording, millis }, topic) {
   if (played?.recording !== recording || played.topic !== topic) {
-    looks = Array.from({ length: MOMENTS + 1 }, (none, moment) => moment * recording.length / MOMENTS)
-      .map(at => look(viewOf(recording.frame(at), topic), at));
+    samples = Array.from({ length: MOMENTS + 1 }, (none, moment) => moment * recording.length / MOMENTS)
+      .map(at => sample(viewOf(recording.frame(at), topic), at));
   }
   played = { recording, topic, millis };
   draw();
 }
 
 export function clear() {
-  looks = [];
+  samples = [];
   played = undefined;
 }
 
 function draw() {
   const { clientWidth: width, clientHeight: height } = canvas;
-  const last = looks.at(-1);
+  const last = samples.at(-1);
   if (!last || width === 0) {
     return;
   }
@@ -65,7 +65,7 @@ function draw() {
   if (!played) {
     forgetOld(now);
   }
-  const span = played ? Math.max(1, now) : Math.min(LONGEST, Math.max(SHORTEST, now - looks[0].at));
+  const span = played ? Math.max(1, now) : Math.min(LONGEST, Math.max(SHORTEST, now - samples[0].at));
   const ratio = devicePixelRatio;
   canvas.width = width * ratio;
   canvas.height = height * ratio;
@@ -74,7 +74,7 @@ function draw() {
   const style = getComputedStyle(canvas);
   pen.font = `12px ${style.fontFamily}`;
   const names = [...last.values.keys()];
-  const isLabelled = names.length <= MOST_LABELS;
+  const isLabelled = names.length <= MAX_LABELS;
   const left = isLabelled ? LABEL : 0;
   const row = (height - 18) / names.length;
   const x = at => left + (width - left) * Math.max(0, 1 - (now - at) / span);
@@ -83,7 +83,7 @@ function draw() {
       pen.fillStyle = style.color;
       pen.fillText(name, 0, row * (place + 0.5) + 4, LABEL - 8);
     }
-    spans(look => look.values.get(name)).forEach(({ value, from, to }) => {
+    spans(sample => sample.values.get(name)).forEach(({ value, from, to }) => {
       if (value !== undefined) {
         pen.fillStyle = value === '' ? style.getPropertyValue('--line') : colourOf(value);
         pen.fillRect(x(from), row * place, Math.max(1, x(to ?? now) - x(from)), row - (row > 6 ? 3 : 0));
@@ -101,14 +101,14 @@ function marks(pen, style, x, now, height) {
   const strips = height - 18;
   pen.strokeStyle = pen.fillStyle = style.getPropertyValue('--bad');
   pen.setLineDash([4, 4]);
-  const cuts = spans(look => look.isCut).filter(span => span.value);
+  const cuts = spans(sample => sample.isCut).filter(span => span.value);
   cuts.forEach(({ from, to }) => {
     pen.strokeRect(x(from), 1, x(to ?? now) - x(from) - 1, strips - 2);
     pen.fillText('cut', x(from), height - 3);
   });
   pen.fillStyle = style.getPropertyValue('--faint');
   let free = 0;
-  spans(look => look.write).slice(1).filter(span => span.value !== undefined).forEach(({ from }) => {
+  spans(sample => sample.write).slice(1).filter(span => span.value !== undefined).forEach(({ from }) => {
     const isBesideCut = cuts.some(cut => Math.abs(x(cut.from) - x(from)) < 40);
     if (x(from) > free && x(from) + 40 < x(now) && !isBesideCut) {
       pen.fillText('write', x(from), height - 3);
@@ -117,16 +117,16 @@ function marks(pen, style, x, now, height) {
   });
 }
 
-/** Times during which something stayed the same. */
+/** Returns the periods in which `read` yields the same value. */
 function spans(read) {
   const found = [];
-  for (const look of looks) {
-    const value = read(look);
+  for (const sample of samples) {
+    const value = read(sample);
     if (found.length === 0 || found.at(-1).value !== value) {
       if (found.length > 0) {
-        found.at(-1).to = look.at;
+        found.at(-1).to = sample.at;
       }
-      found.push({ value, from: look.at });
+      found.push({ value, from: sample.at });
     }
   }
   return found;

@@ -1,4 +1,4 @@
-// The tables: a line for each topic and each node. And the figures at the top of the page.
+// Fills the tables of topics and nodes, and the figures at the top of the page.
 import { statesOf } from './view.js';
 
 const body = document.querySelector('#topics tbody');
@@ -6,7 +6,7 @@ const rows = document.querySelector('#table tbody');
 const traffic = document.getElementById('traffic');
 const rate = document.getElementById('rate');
 
-/** Rates are taken over so many milliseconds at least. */
+/** Shortest period over which a rate is computed, in milliseconds. */
 const SPAN = 1000;
 
 let last;
@@ -52,7 +52,7 @@ function row(texts) {
   return made;
 }
 
-/** Recordings have none. */
+/** Shows the rates of messages and bytes. Recordings contain no traffic. */
 function showTraffic(now) {
   if (!now) {
     traffic.textContent = '';

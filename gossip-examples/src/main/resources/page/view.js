@@ -1,4 +1,4 @@
-// What a frame says about one topic: the value of each node, who is cut off from whom, and how far the last write came.
+// Derives the view of one topic from a frame: each node's value, the partition, and the progress of the last write.
 import { duration, list } from './text.js';
 
 export function viewOf(frame, name) {
@@ -37,15 +37,15 @@ export function statesOf(nodes, topic) {
   return counts;
 }
 
-/** The letter of each state that is held: A is held by most. */
+/** Assigns a letter to each distinct state, starting with A for the most frequent one. */
 function lettersOf(nodes, topic) {
   const sorted = [...statesOf(nodes, topic).entries()].sort((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
   return new Map(sorted.map(([print], place) => [print, place < 26 ? String.fromCharCode(65 + place) : '*']));
 }
 
 /**
- * The text that a node shows; equal ones with a value have equal colours. Recordings have states, but no values. Of a node
- * in another process it is only known whether it has what the first one has.
+ * Returns the text in a node's box, and the value that determines its colour. Recordings have states, but no values.
+ * For a node in another process, it is only known whether it holds the same write as the first node.
  */
 function held(node, topic, letter, first) {
   const holds = node.holds?.[topic];
@@ -74,7 +74,7 @@ export function groupsOf(nodes) {
 
 const NO_WRITE = { large: '–', small: 'nothing was written yet', text: 'Nothing was written yet.', isEverywhere: false };
 
-/** How far a write has come: in a few letters, and in a sentence. */
+/** Describes the progress of a write, as a short figure and as a sentence. */
 function fateOf(write, { nodes, sides, write: last }) {
   const arrivals = Object.values(write.arrivals);
   const took = duration(Math.max(0, ...arrivals));

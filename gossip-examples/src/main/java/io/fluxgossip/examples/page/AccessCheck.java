@@ -26,12 +26,12 @@ final class AccessCheck {
     private final Set<String> hosts;
     private final String token = new BigInteger(TOKEN_BITS, new SecureRandom()).toString(Character.MAX_RADIX);
 
-    /** @param host that the page is served at, beside the names of this machine */
+    /** @param host the host name of the page, which is accepted in addition to this machine's addresses */
     AccessCheck(String host) {
         hosts = Stream.of("localhost", "127.0.0.1", "[::1]", host).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** What the page has to show when it wants something done. */
+    /** The token that the page must send with each action. */
     String token() {
         return token;
     }
@@ -44,15 +44,15 @@ final class AccessCheck {
         }
         String origin = request.requestHeaders().get("Origin");
         if (origin != null && !origin.equals("http://" + host)) {
-            return "this is for the page alone";
+            return "cross-origin requests are not allowed";
         }
         boolean isAction = request.method().equals(HttpMethod.POST);
         return isAction && !token.equals(request.requestHeaders().get(TOKEN)) ? "reload the page" : "";
     }
 
     /**
-     * Whether it is an address of this machine. A page of another site can have a name that leads here, but not an
-     * address.
+     * Whether the host is an IP address of this machine. Unlike a name, another site cannot rebind an address to this
+     * machine.
      */
     private static boolean isOfThisMachine(String host) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(

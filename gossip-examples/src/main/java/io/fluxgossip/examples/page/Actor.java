@@ -6,10 +6,10 @@ import java.util.Map;
 public interface Actor extends AutoCloseable {
 
     /**
-     * Does it, and returns what was done, in words. May block.
+     * Performs an action, and returns a description of the result. May block.
      *
-     * @param action what to do, under {@code do}, and what it needs, by name
-     * @throws IllegalArgumentException if something of that is missing or makes no sense; nothing was done
+     * @param action the name of the action under the key {@code do}, and its parameters
+     * @throws IllegalArgumentException if a parameter is missing or invalid; nothing was done
      */
     String act(Map<String, String> action);
 

@@ -14,22 +14,20 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Times at which writes have reached the nodes. If there are many writes, only some are followed. Safe from any thread.
- */
+/** Records when writes reach each node. Under load, only a sample of the writes is followed. Thread-safe. */
 final class Arrivals {
 
-    /** Writes of one topic that are remembered. */
-    private static final int REMEMBERED = 16;
+    /** Number of followed writes that are kept for each topic. */
+    private static final int MAX_WRITES = 16;
 
-    /** Milliseconds between two writes of one topic that are followed, unless somebody waits for the second. */
-    private static final double APART = 500;
+    /** Minimum time between two followed writes of a topic, in milliseconds. Awaited writes are exempt. */
+    private static final double SAMPLE_INTERVAL_MILLIS = 500;
 
-    /** For so many milliseconds a write that somebody waited for stays the last that is followed. */
-    private static final double LOOKED_AT = 3_000;
+    /** Time after an awaited write in which only awaited writes are followed, in milliseconds. */
+    private static final double AWAITED_MILLIS = 3_000;
 
-    /** Arrivals of one topic that count for its percentiles. */
-    private static final int COUNTED = 1_024;
+    /** Number of recent arrivals from which the percentiles of a topic are computed. */
+    private static final int MAX_SAMPLES = 1_024;
 
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -44,7 +42,7 @@ final class Arrivals {
     }
 
     /**
-     * A write that a node has.
+     * The arrival of a write at a node.
      *
      * @param value null if the key was removed
      */
@@ -58,23 +56,23 @@ final class Arrivals {
         /** The time at which a write of each key was announced. */
         private final Map<String, Double> awaited = new HashMap<>();
 
-        private final double[] times = new double[COUNTED];
+        private final double[] times = new double[MAX_SAMPLES];
         private int counted;
 
-        /** Until then only those are followed that somebody waits for. */
+        /** Time until which only awaited writes are followed. */
         private double quietUntil;
 
-        /** A write that is older than this one may have come to others before. */
+        /** The highest timestamp seen. An older write is not sampled, since it may have reached other nodes already. */
         private long newest;
 
         void forgetOld() {
-            if (writes.size() > REMEMBERED) {
+            if (writes.size() > MAX_WRITES) {
                 writes.remove(writes.keySet().iterator().next());
             }
         }
     }
 
-    /** Since this was made. */
+    /** Returns the milliseconds since this object was created. */
     double millis() {
         return (System.nanoTime() - begun) / NANOS_PER_MILLI;
     }
@@ -83,36 +81,38 @@ final class Arrivals {
         return topics.computeIfAbsent(topic, name -> new Track());
     }
 
-    /** Announces a write of this key. It is followed however many others there are, and timed from this call. */
+    /**
+     * Announces the next write of this key, which is then followed regardless of sampling, and timed from this call.
+     */
     synchronized void await(String topic, String key) {
         track(topic).awaited.put(key, millis());
     }
 
     /**
-     * A node has this write now.
+     * Records that a write has reached a node.
      *
-     * @param isNews whether it came just now, and was not there when somebody began to watch
+     * @param isLive whether the write arrived just now, and was not part of the state at the time of subscription
      */
-    synchronized void note(Sighting seen, boolean isNews) {
+    synchronized void note(Sighting seen, boolean isLive) {
         double now = millis();
         Version version = seen.version();
         Track track = track(seen.topic());
-        boolean isFirst = isNews && version.timestamp() > track.newest;
+        boolean isFirst = isLive && version.timestamp() > track.newest;
         track.newest = Math.max(track.newest, version.timestamp());
         WriteView write = track.writes.get(version);
         if (write != null) {
             double after = now - write.at();
             if (write.expected().contains(seen.node()) && write.arrivals().putIfAbsent(seen.node(), after) == null) {
-                track.times[track.counted++ % COUNTED] = after;
+                track.times[track.counted++ % MAX_SAMPLES] = after;
             }
             return;
         }
-        Double announced = isNews ? track.awaited.remove(seen.key()) : null;
+        Double announced = isLive ? track.awaited.remove(seen.key()) : null;
         boolean isAwaited = announced != null;
         if (isAwaited || (isFirst && now >= track.quietUntil)) {
-            track.quietUntil = now + (isAwaited ? LOOKED_AT : APART);
+            track.quietUntil = now + (isAwaited ? AWAITED_MILLIS : SAMPLE_INTERVAL_MILLIS);
             // An announcement that is much older belongs to a write that has failed.
-            double at = announced != null && now - announced < LOOKED_AT ? announced : now;
+            double at = announced != null && now - announced < AWAITED_MILLIS ? announced : now;
             write = new WriteView(
                     ++count,
                     at,
@@ -132,7 +132,10 @@ final class Arrivals {
         }
     }
 
-    /** A node has started. Earlier writes reach it with the rest of the state, which says nothing about their speed. */
+    /**
+     * Stops expecting earlier writes at a node that has just started. It receives them with its initial state, so their
+     * delay would be meaningless.
+     */
     synchronized void started(String node) {
         topics.values().stream()
                 .flatMap(track -> track.writes.values().stream())
@@ -156,10 +159,10 @@ final class Arrivals {
                 .toList();
     }
 
-    /** A write, by its version. */
+    /** A followed write and its version. */
     record Followed(Version version, WriteView write) {}
 
-    /** The last write that is followed and has not come to a node; empty if all have. */
+    /** Returns the last followed write that has not reached a node, if there is one. */
     synchronized Optional<Followed> missingAt(String topic, String node) {
         return track(topic).writes.entrySet().stream()
                 .filter(write -> write.getValue().expected().contains(node)
@@ -168,10 +171,10 @@ final class Arrivals {
                 .map(write -> new Followed(write.getKey(), write.getValue()));
     }
 
-    /** Milliseconds after which such a share of the nodes had a write; 0 if none was followed. */
+    /** Returns a percentile (0 to 1) of the recent arrival times in milliseconds, or 0 if there are none. */
     synchronized double percentile(String topic, double share) {
         Track track = track(topic);
-        double[] times = Arrays.copyOf(track.times, Math.min(track.counted, COUNTED));
+        double[] times = Arrays.copyOf(track.times, Math.min(track.counted, MAX_SAMPLES));
         Arrays.sort(times);
         return times.length == 0 ? 0 : times[(int) Math.ceil(share * times.length) - 1];
     }

@@ -14,15 +14,15 @@ public record Comparisons(Simulator simulator) {
      * Two experiments that differ in one thing.
      *
      * @param title what is compared
-     * @param one its options, by name
-     * @param other the same with other values
+     * @param one the options of the first experiment, by name
+     * @param other the options of the second experiment
      */
     public record Pair(String title, Map<String, String> one, Map<String, String> other) {}
 
-    /** What the page needs to draw one. */
+    /** The result of one experiment, with its label in the chart. */
     record Result(String label, Map<?, ?> result) {}
 
-    /** Runs them all, and returns the text of the file. */
+    /** Runs all experiments, and returns the content of the file. */
     public String html(List<Pair> pairs) {
         Map<String, List<Result>> results = new LinkedHashMap<>();
         pairs.forEach(pair ->

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Something that happened in a cluster: what, who and when. A line of a recording, as JSON. */
+/** An event in a cluster. Each is one JSON line of a recording. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "what")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = Event.Begun.class, name = "begun"),
@@ -28,10 +28,10 @@ public sealed interface Event {
     /** Milliseconds since the recording began. */
     double at();
 
-    /** The same in words. */
+    /** Describes the event in a sentence. */
     String text();
 
-    /** The first of a recording. */
+    /** The first event of a recording. */
     record Begun(double at, int format, Instant when) implements Event {
         @Override
         public String text() {
@@ -39,7 +39,7 @@ public sealed interface Event {
         }
     }
 
-    /** A node is in another state than before: up, joining, gone... */
+    /** The state of a node has changed, for example to up, joining or gone. */
     record Member(double at, String node, String address, String state) implements Event {
         @Override
         public String text() {
@@ -47,7 +47,7 @@ public sealed interface Event {
         }
     }
 
-    /** Two nodes have a connection, or have none any more. */
+    /** A connection between two nodes was opened or closed. */
     record Link(double at, String node, String peer, boolean up) implements Event {
         @Override
         public String text() {
@@ -55,7 +55,7 @@ public sealed interface Event {
         }
     }
 
-    /** A topic has another mode. */
+    /** The mode of a topic has changed. */
     record Mode(double at, String topic, String mode) implements Event {
         @Override
         public String text() {
@@ -64,10 +64,10 @@ public sealed interface Event {
     }
 
     /**
-     * Some nodes hold something else than before.
+     * The content of a topic has changed on some nodes.
      *
-     * @param prints what they hold now: equal ones are equal states
-     * @param keys how many keys that are
+     * @param prints the new fingerprint of each of these nodes; equal fingerprints mean equal content
+     * @param keys the number of keys on each of these nodes
      */
     record State(double at, String topic, Map<String, String> prints, Map<String, Integer> keys) implements Event {
         @Override
@@ -83,9 +83,9 @@ public sealed interface Event {
     }
 
     /**
-     * A write, and when it came where. Where there are many some are recorded.
+     * A write, and when it reached each node. Under load, only a sample of the writes is recorded.
      *
-     * @param node that wrote
+     * @param node the writer
      * @param key null if the recording has no keys
      * @param arrivals in milliseconds since it was written, by node
      */
@@ -104,7 +104,7 @@ public sealed interface Event {
         }
     }
 
-    /** The recording is as large as it may be; what happened afterwards is not in it. */
+    /** The recording has reached its size limit. Later events are not recorded. */
     record Full(double at) implements Event {
         @Override
         public String text() {

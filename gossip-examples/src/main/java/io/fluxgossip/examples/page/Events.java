@@ -5,7 +5,7 @@ final class Events {
 
     private Events() {}
 
-    /** One without a name; its text has no line breaks. */
+    /** Encodes an unnamed event. The text must not contain line breaks. */
     static String of(String text) {
         return "data: " + text + "\n\n";
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of the page at one moment, as it is sent to browsers.
  *
- * @param open whether the page may do something to the cluster
+ * @param open whether the page offers actions
  */
 public record Frame(
         boolean open,
@@ -22,12 +22,12 @@ public record Frame(
     /**
      * A node.
      *
-     * @param state of the node itself where it runs in this process, of the member otherwise
-     * @param prints fingerprints of what it holds, by topic: nodes with equal ones hold the same; empty if unknown
-     * @param keys how many it has, by topic
-     * @param values what it has of the key that is shown, by topic, long values cut short
-     * @param holds whether a node of another process has the last write of that key, by topic, as far as known
-     * @param reasons for its state, in words
+     * @param state its health if it runs in this process, otherwise its state as a member
+     * @param prints its fingerprints by topic, which are equal for equal content; empty if unknown
+     * @param keys its number of keys, by topic
+     * @param values its value of the displayed key, by topic; long values are truncated
+     * @param holds for a node in another process: whether it holds the last write of that key, by topic, if known
+     * @param reasons the reasons for its state, as text
      */
     public record NodeView(
             String name,
@@ -46,10 +46,10 @@ public record Frame(
     }
 
     /**
-     * A connection, from one of its ends.
+     * One direction of a connection.
      *
-     * @param pushes sent over it so far
-     * @param announcements sent over it where a push tree does without it
+     * @param pushes the number of pushes sent so far
+     * @param announcements the number of announcements sent so far, which a push tree sends over links outside the tree
      */
     public record LinkView(String from, String to, long pushes, long announcements) {}
 
@@ -57,10 +57,10 @@ public record Frame(
      * A topic, with the mode that it has on the first node.
      *
      * @param window for how long writes are gathered, in milliseconds, mean over the nodes
-     * @param stale share of the pushes that brought nothing new, mean over the nodes
+     * @param stale share of the pushes that were duplicates, mean over the nodes
      * @param p50 milliseconds after which half of the nodes had a write; 0 if none was followed yet
-     * @param p99 the same for 99 of 100
-     * @param key whose values are shown; null if nothing was written yet
+     * @param p99 the 99th percentile of the same times
+     * @param key the key whose values are displayed; null if nothing was written yet
      */
     public record TopicView(
             String name,
@@ -72,11 +72,11 @@ public record Frame(
             @Nullable String key) {}
 
     /**
-     * A write, and when it came where.
+     * A write, and when it reached each node.
      *
      * @param number of the write; later ones have higher numbers
-     * @param at milliseconds since somebody watches
-     * @param value cut short if it is long; null if the key was removed
+     * @param at the time of the write, in milliseconds since the {@link Watch} was created
+     * @param value truncated if it is long; null if the key was removed
      * @param expected nodes that were up when it was written, and have not started again before it reached them
      * @param arrivals in milliseconds since it was written or first seen, by node
      */
@@ -90,11 +90,11 @@ public record Frame(
             Set<String> expected,
             Map<String, Double> arrivals) {}
 
-    /** Sent by all nodes of this process so far. */
+    /** The messages and bytes that all nodes of this process have sent so far. */
     public record Traffic(long messages, long bytes) {}
 
     /**
-     * How the page has disturbed the network.
+     * The network faults that the page has injected.
      *
      * @param sides groups of nodes that are cut off from each other; one or none if the network is whole
      * @param oneWay whether only the messages of the first side are lost
@@ -104,7 +104,7 @@ public record Frame(
      */
     public record Conditions(List<List<String>> sides, boolean oneWay, long latency, double loss, List<String> paused) {
 
-        /** Those of a real network, which are unknown. */
+        /** The conditions of a real network, which are unknown. */
         static final Conditions UNKNOWN = new Conditions(List.of(), false, 0, 0, List.of());
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
-/** Which members of other processes have the last write of each topic. Safe from any thread. */
+/** Tracks which members in other processes hold the last write of each topic. Thread-safe. */
 final class Holders {
 
     private final Map<String, Write> last = new ConcurrentHashMap<>();
@@ -20,12 +20,12 @@ final class Holders {
 
     private record Write(ReplicatedTopic topic, Version version) {}
 
-    /** There is a new write; what is known of the earlier one says nothing about it. */
+    /** Records a new write, which makes the receipts for the previous one obsolete. */
     void written(ReplicatedTopic topic, Version version) {
         last.put(topic.name(), new Write(topic, version));
     }
 
-    /** Asks the members about the last writes. Of many writes between two calls only the last counts. */
+    /** Requests receipts for the last write of each topic, unless they were requested before. */
     void ask() {
         last.forEach((name, write) -> {
             if (!write.version().equals(asked.put(name, write.version()))) {
@@ -37,7 +37,7 @@ final class Holders {
         });
     }
 
-    /** Whether a member has the last write, by topic; topics of which nothing is known are missing. */
+    /** Returns whether a member holds the last write, by topic. Omits topics for which that is unknown. */
     Map<String, Boolean> of(String member) {
         Map<String, Boolean> holds = new HashMap<>();
         known.forEach((topic, explanation) -> {

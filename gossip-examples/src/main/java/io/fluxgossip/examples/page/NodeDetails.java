@@ -11,10 +11,10 @@ import java.util.TreeMap;
 /**
  * The details of one node.
  *
- * @param missing what it lacks of the last writes, and why; empty if nothing
- * @param members whom it knows, and how they are
- * @param entries the first that it holds of a topic, long values cut short
- * @param counters those that are not 0
+ * @param missing a recent write that has not reached the node, and why; empty if there is none
+ * @param members the state of each member that the node knows
+ * @param entries the first 100 entries of a topic; long values are truncated
+ * @param counters the counters that are not 0
  */
 record NodeDetails(
         String missing, Map<String, String> members, Map<String, String> entries, Map<String, Long> counters) {

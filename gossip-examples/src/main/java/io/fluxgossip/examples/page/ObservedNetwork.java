@@ -7,10 +7,10 @@ import java.util.List;
 /** What is known of the network between the nodes. */
 public interface ObservedNetwork {
 
-    /** Both ends of the connections that are up. */
+    /** Returns the open connections, once for each direction. */
     List<LinkView> links();
 
-    /** How it is disturbed on purpose. */
+    /** Returns the injected faults. */
     Conditions conditions();
 
     /** The network of a node that runs alone in its process. */

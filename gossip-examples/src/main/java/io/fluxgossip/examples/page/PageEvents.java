@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Describes the differences between two frames of the page. */
+/** Derives the events of a recording from the differences between consecutive frames. */
 final class PageEvents {
 
     /** Time after which a write is reported although some nodes do not have it. */
     private static final double MAX_WAIT_MILLIS = 5_000;
 
-    /** Enough of a fingerprint to tell states apart, and little enough for a long recording. */
-    private static final int LETTERS = 6;
+    /** Number of hex digits of a fingerprint that are recorded: enough to distinguish states, at a small size. */
+    private static final int FINGERPRINT_DIGITS = 6;
 
     private static final double PARTS_OF_A_MILLI = 10;
 
@@ -31,9 +31,9 @@ final class PageEvents {
 
     private TreeSet<List<String>> links = new TreeSet<>(PageEvents::compare);
     private long lastWrite;
-    private final TreeSet<Long> early = new TreeSet<>();
+    private final TreeSet<Long> reportedOutOfOrder = new TreeSet<>();
 
-    /** @param withKeys whether to tell what was written, beside when and where */
+    /** @param withKeys whether the events of writes include the key */
     PageEvents(boolean withKeys) {
         this.withKeys = withKeys;
     }
@@ -46,26 +46,26 @@ final class PageEvents {
     /** @param at milliseconds, by the same clock as the writes of the frame */
     List<Event> since(Frame next, double at) {
         List<Event> events = new ArrayList<>();
-        next.nodes().forEach(node -> lookAt(node, at, events));
-        lookAt(next.links(), at, events);
+        next.nodes().forEach(node -> addEvents(node, at, events));
+        addEvents(next.links(), at, events);
         for (TopicView topic : next.topics()) {
             if (!topic.mode().equals(modes.put(topic.name(), topic.mode()))) {
                 events.add(new Event.Mode(at, topic.name(), topic.mode()));
             }
-            lookAt(topic.name(), next.nodes(), at, events);
+            addEvents(topic.name(), next.nodes(), at, events);
         }
         long up = next.nodes().stream().filter(node -> !node.prints().isEmpty()).count();
-        next.writes().forEach(write -> lookAt(write, up, at, events));
+        next.writes().forEach(write -> addEvents(write, up, at, events));
         return events;
     }
 
-    private void lookAt(NodeView node, double at, List<Event> events) {
+    private void addEvents(NodeView node, double at, List<Event> events) {
         if (!node.state().equals(members.put(node.name(), node.state()))) {
             events.add(new Event.Member(at, node.name(), node.address(), node.state()));
         }
     }
 
-    private void lookAt(List<LinkView> now, double at, List<Event> events) {
+    private void addEvents(List<LinkView> now, double at, List<Event> events) {
         TreeSet<List<String>> pairs = new TreeSet<>(PageEvents::compare);
         for (LinkView link : now) {
             boolean inOrder = link.from().compareTo(link.to()) < 0;
@@ -80,13 +80,13 @@ final class PageEvents {
         links = pairs;
     }
 
-    private void lookAt(String topic, List<NodeView> nodes, double at, List<Event> events) {
+    private void addEvents(String topic, List<NodeView> nodes, double at, List<Event> events) {
         Map<String, String> before = prints.computeIfAbsent(topic, first -> new HashMap<>());
         Map<String, String> changed = new TreeMap<>();
         Map<String, Integer> keys = new TreeMap<>();
         for (NodeView node : nodes) {
             String full = node.prints().getOrDefault(topic, "");
-            String print = full.substring(Math.max(0, full.length() - LETTERS));
+            String print = full.substring(Math.max(0, full.length() - FINGERPRINT_DIGITS));
             if (!print.equals(before.put(node.name(), print))) {
                 changed.put(node.name(), print);
                 keys.put(node.name(), node.keys().getOrDefault(topic, 0));
@@ -97,16 +97,16 @@ final class PageEvents {
         }
     }
 
-    /** Each write once, when it is everywhere or has taken too long. */
-    private void lookAt(WriteView write, long nodes, double at, List<Event> events) {
+    /** Reports each write once, when it has reached all nodes or after {@link #MAX_WAIT_MILLIS}. */
+    private void addEvents(WriteView write, long nodes, double at, List<Event> events) {
         boolean isDone = write.arrivals().size() >= nodes || at - write.at() > MAX_WAIT_MILLIS;
-        if (isDone && write.number() > lastWrite && early.add(write.number())) {
+        if (isDone && write.number() > lastWrite && reportedOutOfOrder.add(write.number())) {
             Map<String, Double> arrivals = new TreeMap<>();
             write.arrivals().forEach((node, millis) -> arrivals.put(node, rounded(millis)));
             events.add(new Event.Write(
                     rounded(write.at()), write.topic(), write.writer(), withKeys ? write.key() : null, arrivals));
         }
-        while (early.remove(lastWrite + 1)) {
+        while (reportedOutOfOrder.remove(lastWrite + 1)) {
             lastWrite++;
         }
     }

@@ -16,7 +16,7 @@ final class PageFiles {
 
     private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
 
-    private static final Set<String> OF_CHARTS = Set.of("uPlot.esm.js", "uPlot.min.css");
+    private static final Set<String> CHART_FILES = Set.of("uPlot.esm.js", "uPlot.min.css");
 
     private static final Set<String> OWN = Set.of(
             "index.html",
@@ -46,7 +46,7 @@ final class PageFiles {
 
     private PageFiles() {}
 
-    /** Nothing may run or be loaded but what is served here. */
+    /** Adds headers that forbid caching, framing, and content from other origins. */
     static HttpServerResponse secured(HttpServerResponse response) {
         return response.header(
                         "Content-Security-Policy",
@@ -56,9 +56,9 @@ final class PageFiles {
                 .header("Cache-Control", "no-store");
     }
 
-    /** Sends a file; the page itself has a place for its token. */
+    /** Sends a file. In {@code index.html}, the token replaces its placeholder. */
     static Publisher<Void> send(String name, String token, HttpServerResponse response) {
-        if (!OWN.contains(name) && !OF_CHARTS.contains(name)) {
+        if (!OWN.contains(name) && !CHART_FILES.contains(name)) {
             return response.status(HttpResponseStatus.NOT_FOUND).send();
         }
         String text = OWN.contains(name) ? own(name) : read(CHARTS + name);

@@ -33,12 +33,12 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class PageServer implements AutoCloseable {
 
-    private static final Duration PACE = Duration.ofMillis(200);
+    private static final Duration FRAME_INTERVAL = Duration.ofMillis(200);
     private static final Duration START = Duration.ofSeconds(10);
-    private static final int MOST_ACTION_BYTES = 64 << 10;
+    private static final int MAX_ACTION_CHARACTERS = 64 << 10;
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final AccessCheck door;
+    private final AccessCheck access;
     private final Watch watch;
     private final Simulations simulations;
     private final @Nullable Actor actor;
@@ -46,21 +46,21 @@ public final class PageServer implements AutoCloseable {
     private final Sinks.Empty<Void> closed = Sinks.empty();
     private final DisposableServer server;
 
-    /** They are closed with the server; browsers would ask it again over them. */
+    /** Open connections. They are closed with the server, or browsers would keep sending requests over them. */
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     /**
-     * Serves it from now on.
+     * Starts the server.
      *
-     * @param actor null if the page may only look
+     * @param actor null for a read-only page
      * @throws IllegalArgumentException if the address cannot be bound
      */
     public PageServer(Address address, Watch watch, @Nullable Actor actor, Simulator simulator) {
-        this.door = new AccessCheck(address.host());
+        this.access = new AccessCheck(address.host());
         this.watch = watch;
         this.simulations = new Simulations(simulator);
         this.actor = actor;
-        this.frames = Flux.interval(Duration.ZERO, PACE)
+        this.frames = Flux.interval(Duration.ZERO, FRAME_INTERVAL)
                 .onBackpressureDrop()
                 .concatMap(tick -> watch.look(actor != null), 1)
                 .map(frame -> toJson(frame, actor))
@@ -89,13 +89,13 @@ public final class PageServer implements AutoCloseable {
         return String.valueOf(cause == null ? failure.getMessage() : cause.getMessage());
     }
 
-    /** Where a browser finds it. */
+    /** Returns the URL of the page. */
     public String url() {
         Address bound = new Address(server.host(), server.port());
         return "http://" + (bound.isUnspecified() ? new Address("localhost", bound.port()) : bound);
     }
 
-    /** Whoever looks on sees no more. */
+    /** Ends the event streams of all browsers, and stops the server. */
     @Override
     public void close() {
         closed.tryEmitEmpty();
@@ -107,28 +107,28 @@ public final class PageServer implements AutoCloseable {
     }
 
     private void routes(HttpServerRoutes routes) {
-        routes.head("/", asked((request, response) -> response.send()))
-                .get("/", asked((request, response) -> PageFiles.send("index.html", door.token(), response)))
-                .get("/frames", asked((request, response) -> events(response, frames.map(Events::of))))
+        routes.head("/", guarded((request, response) -> response.send()))
+                .get("/", guarded((request, response) -> PageFiles.send("index.html", access.token(), response)))
+                .get("/frames", guarded((request, response) -> events(response, frames.map(Events::of))))
                 .get(
                         "/simulation",
-                        asked((request, response) -> events(response, simulations.run(Query.of(request.uri())))))
-                .get("/nodes/{name}", asked(this::closeup))
-                .post("/actions", asked(this::act))
+                        guarded((request, response) -> events(response, simulations.run(Query.of(request.uri())))))
+                .get("/nodes/{name}", guarded(this::closeup))
+                .post("/actions", guarded(this::act))
                 .get(
                         "/{file}",
-                        asked((request, response) ->
-                                PageFiles.send(String.valueOf(request.param("file")), door.token(), response)));
+                        guarded((request, response) ->
+                                PageFiles.send(String.valueOf(request.param("file")), access.token(), response)));
     }
 
-    /** Only those who may ask. */
-    private BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> asked(
+    /** Wraps a handler so that requests that fail the access check get status 403. */
+    private BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> guarded(
             BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> answer) {
         return (request, response) -> {
-            String refusal = door.refusalOf(request);
+            String refusal = access.refusalOf(request);
             return refusal.isEmpty()
                     ? answer.apply(request, PageFiles.secured(response))
-                    : say(response, HttpResponseStatus.FORBIDDEN, refusal);
+                    : sendText(response, HttpResponseStatus.FORBIDDEN, refusal);
         };
     }
 
@@ -148,7 +148,7 @@ public final class PageServer implements AutoCloseable {
                                 .sendString(Mono.just(closeup)))
                         .thenReturn(true))
                 .switchIfEmpty(Mono.defer(
-                        () -> Mono.from(say(response, HttpResponseStatus.NOT_FOUND, name + " is not up here"))
+                        () -> Mono.from(sendText(response, HttpResponseStatus.NOT_FOUND, name + " is not up here"))
                                 .thenReturn(false)))
                 .then();
     }
@@ -161,19 +161,19 @@ public final class PageServer implements AutoCloseable {
                 .asString()
                 .defaultIfEmpty("")
                 .flatMap(text -> Mono.fromCallable(() -> act(text)).subscribeOn(Schedulers.boundedElastic()))
-                .flatMap(done -> Mono.from(say(response, HttpResponseStatus.OK, done)))
+                .flatMap(done -> Mono.from(sendText(response, HttpResponseStatus.OK, done)))
                 .onErrorResume(
                         IllegalArgumentException.class,
-                        wrong -> Mono.from(
-                                say(response, HttpResponseStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()))));
+                        wrong -> Mono.from(sendText(
+                                response, HttpResponseStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()))));
     }
 
     private String act(String text) {
         if (actor == null) {
             throw new IllegalArgumentException("this page only shows the cluster");
         }
-        if (text.length() > MOST_ACTION_BYTES) {
-            throw new IllegalArgumentException("an action can have at most " + MOST_ACTION_BYTES + " characters");
+        if (text.length() > MAX_ACTION_CHARACTERS) {
+            throw new IllegalArgumentException("an action can have at most " + MAX_ACTION_CHARACTERS + " characters");
         }
         try {
             return actor.act(JSON.readValue(text, new TypeReference<Map<String, String>>() {}));
@@ -182,7 +182,7 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    private static Publisher<Void> say(HttpServerResponse response, HttpResponseStatus status, String text) {
+    private static Publisher<Void> sendText(HttpServerResponse response, HttpResponseStatus status, String text) {
         return response.status(status)
                 .header("Content-Type", "text/plain; charset=utf-8")
                 .sendString(Mono.just(text));

@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The query parameters of an address. */
+/** Parses the query parameters of a URI. */
 final class Query {
 
     private Query() {}
 
-    /** Of several values of one name the last. */
+    /** Returns the parameters by name. If a name is repeated, its last value is used. */
     static Map<String, String> of(String uri) {
         Map<String, String> values = new LinkedHashMap<>();
         new QueryStringDecoder(uri)

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /**
  * The values of the meters of some nodes.
  *
- * @param registry where these nodes have them, and nobody else
+ * @param registry a registry that contains the meters of these nodes only
  */
 public record Readings(MeterRegistry registry) {
 
-    /** Of a gauge, over the nodes that have the topic; 0 if there is none. */
+    /** Returns the mean of a gauge over the nodes that have the topic open, or 0 if there are none. */
     double mean(GossipMeter gauge, String topic) {
         return registry.find(gauge.meterName()).tag("topic", topic).gauges().stream()
                 .mapToDouble(Gauge::value)
@@ -25,7 +25,7 @@ public record Readings(MeterRegistry registry) {
                 .orElse(0);
     }
 
-    /** Of all nodes. */
+    /** Returns the total traffic of all nodes. */
     public Traffic traffic() {
         long messages = Stream.of(
                         GossipMeter.PUSHES_SENT,
@@ -43,7 +43,7 @@ public record Readings(MeterRegistry registry) {
                 .sum();
     }
 
-    /** The counters of one node that are not 0, by their names behind {@code flux.gossip.} */
+    /** Returns the counters of one node that are not 0, by name without the prefix {@code flux.gossip.} */
     Map<String, Long> counters(String node) {
         Map<String, Long> counts = new TreeMap<>();
         for (GossipMeter meter : GossipMeter.values()) {

@@ -25,37 +25,37 @@ public final class Recorder implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Duration PACE = Duration.ofMillis(700);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(700);
 
-    /** About an hour and a half of thirty busy nodes. */
+    /** Size limit of a recording. Thirty busy nodes reach it in about an hour and a half. */
     private static final long MAX_CHARACTERS = 40_000_000;
 
     private final Path file;
     private final Watch watch;
-    private final PageEvents happenings;
+    private final PageEvents events;
     private final BufferedWriter out;
-    private final Disposable looking;
-    private long letters;
+    private final Disposable polling;
+    private long characters;
     private boolean closed;
 
     /**
      * Begins to record.
      *
-     * @param file written anew
+     * @param file overwritten if it exists
      * @param withKeys whether the keys that are written are recorded as well
      * @throws UncheckedIOException if the file cannot be written
      */
     public Recorder(Path file, Watch watch, boolean withKeys) {
         this.file = file;
         this.watch = watch;
-        this.happenings = new PageEvents(withKeys);
+        this.events = new PageEvents(withKeys);
         try {
             this.out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
             write(new Event.Begun(now(), FORMAT, Instant.now()));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot write " + file, failure);
         }
-        this.looking = Flux.interval(Duration.ZERO, PACE)
+        this.polling = Flux.interval(Duration.ZERO, POLL_INTERVAL)
                 .onBackpressureDrop()
                 .concatMap(tick -> watch.look(false), 1)
                 .publishOn(Schedulers.boundedElastic())
@@ -72,11 +72,11 @@ public final class Recorder implements AutoCloseable {
             return;
         }
         try {
-            for (Event event : happenings.since(frame, now())) {
+            for (Event event : events.since(frame, now())) {
                 write(event);
             }
             out.flush();
-            if (letters > MAX_CHARACTERS) {
+            if (characters > MAX_CHARACTERS) {
                 write(new Event.Full(now()));
                 LOG.warn("{} is full: later events are not recorded", file);
                 close();
@@ -88,7 +88,7 @@ public final class Recorder implements AutoCloseable {
 
     private void write(Event event) throws IOException {
         String line = JSON.writeValueAsString(event);
-        letters += line.length() + 1;
+        characters += line.length() + 1;
         out.write(line);
         out.write('\n');
     }
@@ -96,7 +96,7 @@ public final class Recorder implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        looking.dispose();
+        polling.dispose();
         try {
             out.close();
         } catch (IOException failure) {

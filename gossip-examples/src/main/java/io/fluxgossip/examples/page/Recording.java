@@ -18,11 +18,11 @@ public record Recording(List<Event> events) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
-     * Reads a file, in the order in which things have happened.
+     * Reads a file, and sorts its events by time.
      *
      * @throws UncheckedIOException if it cannot be read
-     * @throws IllegalArgumentException if a line is none of a recording, or there is none; the last one may be cut
-     *     short
+     * @throws IllegalArgumentException if the file has no events, or a line is not an event; a truncated last line is
+     *     ignored
      */
     public static Recording read(Path file) {
         List<String> lines = new ArrayList<>();

@@ -14,8 +14,8 @@ import reactor.core.scheduler.Schedulers;
  */
 final class Simulations {
 
-    /** How long one waits for another. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** Longest time that an experiment waits for the running one to end. */
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Simulator simulator;
     private final Semaphore free = new Semaphore(1);
@@ -33,13 +33,13 @@ final class Simulations {
                 .subscribeOn(Schedulers.boundedElastic());
     }
 
-    private boolean isMyTurn(FluxSink<String> sink) {
+    private boolean acquire(FluxSink<String> sink) {
         if (free.tryAcquire()) {
             return true;
         }
         sink.next(Events.of("waiting", "another simulation is running"));
         try {
-            return free.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return free.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return false;
@@ -47,7 +47,7 @@ final class Simulations {
     }
 
     private void run(Map<String, String> options, FluxSink<String> sink) {
-        if (!isMyTurn(sink)) {
+        if (!acquire(sink)) {
             sink.next(Events.of("failure", "another simulation is running"));
             sink.complete();
             return;
@@ -58,7 +58,7 @@ final class Simulations {
             }
             String result = simulator.run(options, done -> {
                 if (sink.isCancelled()) {
-                    throw new CancellationException("nobody listens");
+                    throw new CancellationException("the browser has disconnected");
                 }
                 sink.next(Events.of("progress", Integer.toString(done)));
             });

@@ -8,11 +8,11 @@ import java.util.function.IntConsumer;
 public interface Simulator {
 
     /**
-     * Runs it, and returns its result as JSON. Blocks.
+     * Runs the experiment, and returns its result as JSON. Blocks.
      *
-     * @param options those of the command {@code simulate}, without their dashes
-     * @param progress told how many runs are done; if it throws, no other run begins, and this throws as well
-     * @throws IllegalArgumentException if an option is unknown or makes no sense
+     * @param options the options of the command {@code simulate}, without their dashes
+     * @param progress receives the number of finished runs; if it throws, no further run begins, and this method throws
+     * @throws IllegalArgumentException if an option is unknown or invalid
      */
     String run(Map<String, String> options, IntConsumer progress);
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads lines of UTF-8, whatever the locale is. A line with other bytes is refused, and the next can be read. */
 public final class Utf8Lines {
 
-    /** Editors of some systems put it in front of a text. */
+    /** Some editors write this at the start of a file. It is skipped. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** Yields one character for each byte, so that each line is decoded by itself. */

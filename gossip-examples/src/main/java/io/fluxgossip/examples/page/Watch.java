@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
 /** Observes the nodes of this process through their API. Other members are known from the first of these nodes. */
 public final class Watch {
 
-    /** Numbers of events that can be told apart within a millisecond. */
+    /** Number of values of the counter in a timestamp, which distinguishes events within a millisecond. */
     private static final long MAX_COUNTER = 1L << Version.COUNTER_BITS;
 
     private final List<Watched> topics;
@@ -50,11 +50,11 @@ public final class Watch {
     private final Map<String, String> shown = new ConcurrentHashMap<>();
 
     /**
-     * Watches nobody yet.
+     * Creates a watch without nodes.
      *
-     * @param topics to watch on each node
-     * @param network between the nodes
-     * @param meters of all nodes that are watched
+     * @param topics the topics to observe on each node
+     * @param network the network between the nodes
+     * @param meters the registry with the meters of all observed nodes
      */
     public Watch(List<Watched> topics, ObservedNetwork network, MeterRegistry meters) {
         this.topics = List.copyOf(topics);
@@ -62,13 +62,13 @@ public final class Watch {
         this.readings = new Readings(meters);
     }
 
-    /** {@code node-10} behind {@code node-9}. */
+    /** Orders names so that {@code node-10} follows {@code node-9}. */
     private static int byNumber(String one, String other) {
         int byLength = Integer.compare(one.length(), other.length());
         return byLength != 0 ? byLength : one.compareTo(other);
     }
 
-    /** Watches a node as well, in the place of an earlier one of its name. */
+    /** Starts to observe a node. It replaces an earlier node of the same name. */
     public void add(GossipNode node) {
         String name = node.id().name();
         arrivals.started(name);
@@ -82,7 +82,7 @@ public final class Watch {
             ((ReadableTopic<String, ?>) readable)
                     .changes()
                     .<Change<String, ?>>map(change -> change)
-                    .subscribe(new Onlooker(node, topic));
+                    .subscribe(new ChangeRecorder(node, topic));
         } else if (topic instanceof EventTopic<?> events) {
             events.events().ofType(Event.Received.class).subscribe(event -> note(node, topic.name(), event));
         }
@@ -93,19 +93,19 @@ public final class Watch {
         arrivals.note(new Sighting(node, topic, "event " + event.number(), payload, versionOf(event)), true);
     }
 
-    /** The same on all nodes, since an event has its time and number from its sender. */
+    /** Derives a version from the sender, time and number of an event, which are the same on all nodes. */
     private static Version versionOf(Event.Received<?> event) {
         return new Version(
                 event.time().toEpochMilli() << Version.COUNTER_BITS | event.number() % MAX_COUNTER, event.sender());
     }
 
-    /** Shows the values of this key, and its next write, however many others there are. */
+    /** Displays the values of this key, and measures its next write regardless of sampling. */
     public void await(String topic, String key) {
         show(topic, key);
         follow(topic, key);
     }
 
-    /** Measures how long the next write of this key takes, and goes on to show the values of another one. */
+    /** Measures the next write of this key, without changing which key is displayed. */
     public void follow(String topic, String key) {
         arrivals.await(topic, key);
     }
@@ -122,15 +122,15 @@ public final class Watch {
                 .collect(Collectors.toSet());
     }
 
-    /** Notes what one node gets of one topic. */
-    private final class Onlooker extends BaseSubscriber<Change<String, ?>> {
+    /** Records the changes of one topic on one node. */
+    private final class ChangeRecorder extends BaseSubscriber<Change<String, ?>> {
         private final String node;
         private final ReplicatedTopic topic;
 
-        /** What is there already was not written just now. */
+        /** False while the subscriber receives the initial entries, which are not new writes. */
         private boolean caughtUp;
 
-        Onlooker(String node, ReplicatedTopic topic) {
+        ChangeRecorder(String node, ReplicatedTopic topic) {
             this.node = node;
             this.topic = topic;
         }
@@ -161,12 +161,12 @@ public final class Watch {
         }
     }
 
-    /** Since this was made, by the clock of the writes that it shows. */
+    /** Returns the milliseconds since this watch was created, by the clock that times the writes. */
     double millis() {
         return arrivals.millis();
     }
 
-    /** What there is to see now. */
+    /** Emits the current frame. {@code open} says whether the page offers actions. */
     Mono<Frame> look(boolean open) {
         return Flux.fromIterable(nodes.values())
                 .flatMapSequential(this::view)
@@ -176,8 +176,7 @@ public final class Watch {
     }
 
     private Frame frame(boolean open, List<NodeView> views) {
-        List<WriteView> writes =
-                arrivals.last(); // before the links, which then have counted the pushes of these writes
+        List<WriteView> writes = arrivals.last(); // read first, so that the links include their pushes
         return new Frame(open, views, network.links(), topics(), writes, readings.traffic(), network.conditions());
     }
 
@@ -272,7 +271,7 @@ public final class Watch {
         return topic.mode().pushes() ? "sync" : "async";
     }
 
-    /** A node of this process from near; empty if it is not up, or has no such topic. */
+    /** Emits the details of a node in this process. Completes empty if it is not up, or the topic is unknown. */
     Mono<NodeDetails> closeup(String name, String topic) {
         Optional<Watched> named =
                 topics.stream().filter(one -> one.name().equals(topic)).findFirst();
@@ -287,7 +286,7 @@ public final class Watch {
         return Mono.justOrEmpty(nodes.get(name)).filter(node -> !node.isDisposed());
     }
 
-    /** The writer of what a node lacks knows why. */
+    /** Asks the writer why a recent write has not reached a node, and emits the reason as a sentence. */
     private Mono<String> missing(Watched topic, String name) {
         return Mono.justOrEmpty(arrivals.missingAt(topic.name(), name))
                 .flatMap(lacking -> up(lacking.write().writer())

@@ -1,6 +1,6 @@
 /**
- * A page in the browser that shows a cluster while it works, and runs the simulator. It knows nodes by the library's
- * API alone, and gets what it may do to them as an {@link io.fluxgossip.examples.page.Actor}.
+ * A web page that shows a running cluster and runs the simulator. It observes nodes through the public API only, and
+ * performs actions through an {@link io.fluxgossip.examples.page.Actor}.
  */
 @NullMarked
 package io.fluxgossip.examples.page;
