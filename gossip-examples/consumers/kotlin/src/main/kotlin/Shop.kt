@@ -23,7 +23,10 @@ fun <T : Any> checkRoundTrip(node: GossipNode, value: T) {
     check(topic.view().states().blockFirst(Duration.ofSeconds(30)) == mapOf(value to value))
 }
 
-/** Says that it is there, and waits for another. Arguments: own name, own port, the other's name, the other's port. */
+/**
+ * Writes that it is open, and waits for another shop. Arguments: own name, own port, the other's name, the other's
+ * port.
+ */
 object Shop {
     @JvmStatic
     fun main(args: Array<String>) {

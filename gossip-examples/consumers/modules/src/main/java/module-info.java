@@ -1,4 +1,4 @@
-/** On the module path. */
+/** An application that uses the library from the module path. */
 module consumer {
     requires io.fluxgossip.api;
     requires io.fluxgossip.rsocket;

@@ -10,7 +10,10 @@ import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Says that it is there, and waits for another. Arguments: own name, own port, the other's name, the other's port. */
+/**
+ * Writes that it is open, and waits for another shop. Arguments: own name, own port, the other's name, the other's
+ * port.
+ */
 public final class Shop {
 
     public static void main(String[] args) {

@@ -22,30 +22,33 @@ public final class CacheInvalidation {
 
     static final TopicSpec<String, String> WRITTEN = TopicSpec.of("written", Codec.utf8(), Codec.utf8());
 
-    /** Cached values live no longer than the news of a write. An instance that missed the news has nothing stale. */
+    /**
+     * Lifetime of both a cached value and an invalidation. If an instance misses an invalidation, its cached value
+     * expires no later than the invalidation does.
+     */
     static final Duration LIFETIME = Duration.ofMinutes(10);
 
     private final Map<String, Mono<String>> cached = new ConcurrentHashMap<>();
     private final Topic<String, String> written;
     private final Function<String, Mono<String>> load;
 
-    /** @param load reads a value from the database; what fails is not cached */
+    /** @param load reads a value from the database; failures are not cached */
     CacheInvalidation(Topic<String, String> written, Function<String, Mono<String>> load, Scheduler timers) {
         this.written = written;
         this.load = key -> load.apply(key).cache(value -> LIFETIME, failure -> Duration.ZERO, () -> LIFETIME, timers);
     }
 
-    /** Loads the value if it is not cached. A value that is dropped while it is loaded does not stay. */
+    /** Loads the value if it is not cached. A value that is invalidated while it is loading is not cached. */
     Mono<String> get(String key) {
         return Mono.defer(() -> cached.computeIfAbsent(key, load));
     }
 
-    /** Tells all instances of a write. The database must have it by now, since they load the value again. */
+    /** Invalidates a key on all instances. Write to the database first, since they load the value again. */
     Mono<Version> invalidate(String key) {
         return Mono.fromRunnable(() -> cached.remove(key)).then(written.put(key, "", Put.expiring(LIFETIME)));
     }
 
-    /** Drops what others have written, for as long as somebody subscribes. It emits the keys that were cached. */
+    /** Evicts invalidated keys from the cache while subscribed to, and emits those that were cached. */
     Flux<String> dropped() {
         return written.changes().handle((change, dropped) -> {
             if (change instanceof Change.Put<String, String> write && cached.remove(write.key()) != null) {

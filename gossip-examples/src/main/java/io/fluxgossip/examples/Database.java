@@ -12,12 +12,12 @@ import reactor.core.scheduler.Schedulers;
 /** Stands in for a database that several processes share: a directory with a file for each key. */
 record Database(Path directory) {
 
-    /** It lies in the directory for temporary files, so all programs on this machine have the same. */
+    /** Returns the database in the temporary directory, which all programs on this machine share. */
     static Database ofThisMachine() {
         return new Database(Path.of(System.getProperty("java.io.tmpdir"), "flux-gossip-database"));
     }
 
-    /** Says on the terminal that it reads; empty if the key was never written. */
+    /** Reads a value and prints a line about it. Completes empty if the key was never written. */
     Mono<String> read(String key) {
         return Mono.fromCallable(() -> Files.readString(file(key)))
                 .onErrorComplete(NoSuchFileException.class)

@@ -36,20 +36,20 @@ public final class FeatureFlags {
     }
 
     /**
-     * Sets a flag, and emits when every instance has it. If some have not in time it fails and names them; the flag is
-     * set all the same.
+     * Sets a flag, and emits when every instance holds it. After the timeout it fails with the names of the instances
+     * that do not; the flag stays set.
      */
     Mono<Held> rollOut(String name, boolean on, Duration within) {
         return flags.put(name, on).flatMap(version -> flags.whenHeldBy(version, Ack.all(), within));
     }
 
-    /** Goes back to the default. */
+    /** Deletes a flag, so that its default applies again. */
     Mono<Version> reset(String name) {
         return flags.remove(name);
     }
 
-    /** Does what a line says, and answers with the version that was written. */
-    private Mono<?> obey(List<String> words) {
+    /** Executes a typed command, and emits the version of the write. */
+    private Mono<?> execute(List<String> words) {
         String flag = words.get(0);
         return switch (words.size() == 2 ? words.get(1) : "") {
             case "on" -> set(flag, true);
@@ -66,7 +66,7 @@ public final class FeatureFlags {
     private static Flux<?> serve(GossipNode node, Flux<String> lines) {
         FeatureFlags flags = new FeatureFlags(node.topic(FLAGS));
         Flux<String> shown = Flux.merge(flags.shown("dark-mode", false), flags.shown("checkout", true));
-        return Terminal.converse(lines, shown, flags::obey);
+        return Terminal.converse(lines, shown, flags::execute);
     }
 
     public static void main(String[] args) {

@@ -28,7 +28,7 @@ public final class Notifications {
     static final EventSpec<Notification> NOTIFICATIONS =
             TopicSpec.events("notifications", Codec.json(Notification.class));
 
-    /** Notifications that wait for a slow user. Beyond that the connection of this user fails. */
+    /** Number of notifications that are buffered for a slow user. One more fails the connection of that user. */
     private static final int MAX_WAITING = 1_024;
 
     private final String instance;
@@ -63,7 +63,7 @@ public final class Notifications {
                         .put(id, new Connection(user, instance), Put.owned())
                         .then(Mono.never()),
                 id -> connections.remove(id).onErrorComplete());
-        // The user is registered after the subscription, so that no notification comes in between.
+        // The user is registered after the subscription, so that no notification is missed.
         return received.materialize().mergeWith(registered.materialize()).dematerialize();
     }
 

@@ -40,7 +40,7 @@ public final class Presence {
         return instancesByUser.states();
     }
 
-    /** Keeps a user online until the subscriber cancels, or this node is gone. */
+    /** Keeps a user online until the subscriber cancels, or this node fails or leaves. */
     Flux<Version> connected(String user, String instance) {
         return Flux.usingWhen(
                 Mono.fromSupplier(

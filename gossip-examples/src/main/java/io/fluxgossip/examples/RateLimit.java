@@ -16,14 +16,16 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * One token bucket for each client, shared by all instances: what any of them lets through takes a token everywhere.
+ * A token bucket for each client, shared by all instances: a request that any instance allows uses a token on all of
+ * them.
  *
- * <p>In any time {@code t} all instances together let through no more than {@code burst + t * perSecond}, and what they
- * let through while a count was on its way from one to another. That is paid back: the bucket is below 0 then.
+ * <p>In any period {@code t}, all instances together allow at most {@code burst + t * perSecond} requests, plus those
+ * that they allow while an update of the counter is in transit. The excess makes the bucket negative, and so delays
+ * later requests.
  */
 public final class RateLimit {
 
-    /** Who has not asked for an hour has a full bucket, and is forgotten. */
+    /** The tokens that each client has used. A counter expires after an hour without a write. */
     static final MergingSpec<CounterTopic<String>> USED =
             TopicSpec.counter("used", Codec.utf8()).expiring(Duration.ofHours(1));
 
@@ -34,10 +36,10 @@ public final class RateLimit {
     private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
     /**
-     * For one instance.
+     * Creates the limiter of one instance.
      *
-     * @param burst tokens in a full bucket
-     * @param perSecond tokens that come back
+     * @param burst the number of tokens in a full bucket
+     * @param perSecond the number of tokens that are added each second
      */
     RateLimit(CounterTopic<String> used, int burst, double perSecond, Scheduler clock) {
         this.used = used;
@@ -46,16 +48,16 @@ public final class RateLimit {
         this.clock = clock;
     }
 
-    /** Guarded by itself. */
+    /** The token bucket of one client on this instance. Thread-safe. */
     private final class Bucket {
         private double tokens = burst;
         private long count;
         private long nanos = clock.now(TimeUnit.NANOSECONDS);
 
-        /** Let through here, and not counted yet. */
+        /** Requests that this instance has allowed, but not yet added to the counter. */
         private int pending;
 
-        /** Whether there is a token, which is reserved then. */
+        /** Refills the bucket, deducts the tokens used since the last call, and reserves one if it can. */
         synchronized boolean take(long countNow) {
             long now = clock.now(TimeUnit.NANOSECONDS);
             tokens = Math.min(burst, tokens + (now - nanos) * perSecond / TimeUnit.SECONDS.toNanos(1));

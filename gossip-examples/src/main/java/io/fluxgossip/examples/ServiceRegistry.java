@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Addresses of services by name. What a node registers is gone with it. */
+/** Addresses of services by name. A registration expires when its node fails or leaves. */
 public final class ServiceRegistry {
 
     static final TopicSpec<String, String> SPEC = TopicSpec.of("services", Codec.utf8(), Codec.utf8());
 
-    /** By {@code service@address}. */
+    /** The address of each instance, under the key {@code service@address}. */
     private final Topic<String, String> instances;
 
     private final View<String, List<String>> byService;
@@ -43,7 +43,7 @@ public final class ServiceRegistry {
         return byService.value(service).map(found -> found.orElse(List.of()));
     }
 
-    /** An address for one call, each in turn; empty if there is none. */
+    /** Picks an address round-robin. Completes empty if the service has none. */
     Mono<String> pick(String service) {
         return addresses(service)
                 .next()

@@ -35,7 +35,7 @@ record Terminal(int port, Seeds seeds) {
         }
     }
 
-    /** @throws IllegalArgumentException if one of them is no port or no address */
+    /** @throws IllegalArgumentException if the port or the address of a seed is invalid */
     static Terminal of(String... args) {
         Address own = Address.parse("127.0.0.1:" + (args.length > 0 ? args[0] : DEFAULTS[0]));
         String[] seeds = args.length > 1 ? args : DEFAULTS;
@@ -49,7 +49,10 @@ record Terminal(int port, Seeds seeds) {
                 .subscribeOn(Schedulers.boundedElastic());
     }
 
-    /** Shows what goes on and answers the words of each line, until there are no more lines. A failure is an answer. */
+    /**
+     * Merges {@code shown} with the answer to each input line, until the input ends. If an answer fails, its error
+     * message is emitted instead.
+     */
     static Flux<Object> converse(
             Flux<String> lines, Publisher<?> shown, Function<List<String>, ? extends Publisher<?>> answer) {
         return lines.publish(typed -> Flux.merge(
@@ -61,7 +64,7 @@ record Terminal(int port, Seeds seeds) {
                 .onErrorResume(Exception.class, failure -> Flux.just("failed: " + failure.getMessage()));
     }
 
-    /** Shows all of it, and returns at its end. A failure of the node is one line and exit code 1. */
+    /** Prints the stream, and blocks until it ends. If the node fails, prints one line and exits with code 1. */
     void print(Flux<?> output) {
         try {
             output.doOnNext(System.out::println).blockLast();

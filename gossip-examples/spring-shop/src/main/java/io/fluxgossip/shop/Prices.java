@@ -24,7 +24,7 @@ class Prices {
         this.database = database;
     }
 
-    /** Takes its time, unless this instance has read the price before. */
+    /** Reads a price, which takes 300 ms unless this instance has cached it. */
     @Cacheable("prices")
     public String of(String article) {
         try {
@@ -40,7 +40,7 @@ class Prices {
         }
     }
 
-    /** All instances drop what they have read. */
+    /** Stores a price, and evicts it from the caches of all instances. */
     @CacheEvict(cacheNames = "prices", key = "#article")
     public void change(String article, String price) {
         try {

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 @Service
 class Shop {
 
-    /** A visitor is gone when its browser, or its instance, has been silent for so long. */
+    /** Lifetime of a visitor's entry. The instance renews it while the browser is connected. */
     private static final Duration PRESENCE = Duration.ofSeconds(10);
 
     private final GossipNode node;
@@ -34,8 +34,8 @@ class Shop {
     /**
      * The shop at one moment.
      *
-     * @param instance the one that tells it
-     * @param visitors how many there are at each instance
+     * @param instance the name of the instance that sends this view
+     * @param visitors the number of visitors of each instance
      */
     record View(String instance, Map<String, Boolean> flags, Map<String, Long> visitors) {}
 

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 
-/** Starts an instance, and says which topics all of them share. */
+/** Starts an instance of the shop, and declares the topics that all instances share. */
 @SpringBootApplication
 @EnableCaching
 public class ShopApplication {
@@ -16,7 +16,7 @@ public class ShopApplication {
         SpringApplication.run(ShopApplication.class, args);
     }
 
-    /** Switches of the shop: a name, and on or off. */
+    /** The feature flags of the shop, by name. */
     @Bean
     TopicSpec<String, Boolean> flags() {
         return TopicSpec.of("flags", Codec.utf8(), Codec.json(Boolean.class));

@@ -10,7 +10,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The requests of the page. An article is a word. */
+/** Handles the requests of the page. The name of an article must be a single word. */
 @RestController
 class ShopController {
 

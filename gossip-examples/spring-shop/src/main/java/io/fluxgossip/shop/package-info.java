@@ -1,4 +1,4 @@
-/** A shop of which several instances run. */
+/** A Spring Boot shop that runs as several instances. */
 @NullMarked
 package io.fluxgossip.shop;
 
