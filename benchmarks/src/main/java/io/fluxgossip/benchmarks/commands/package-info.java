@@ -1,6 +1,6 @@
 /**
- * This package is the command line, and {@link io.fluxgossip.benchmarks.commands.Main} the way in: a class for each
- * command, and what all of them print. It may depend on every other package of the module; none depends on it.
+ * The command line, with {@link io.fluxgossip.benchmarks.commands.Main} as its entry point. It may depend on every
+ * other package of the module; none depends on it.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.commands;

@@ -5,20 +5,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counts received updates, on the thread that receives them. */
 final class Arrivals {
 
-    private final AtomicLong come = new AtomicLong();
+    private final AtomicLong received = new AtomicLong();
     private long sent;
 
-    /** How many have come when as many more as this have. */
+    /** Adds updates that are about to be sent, and returns the count at which all of them have arrived. */
     long next(int more) {
         sent += more;
         return sent;
     }
 
     void count(int more) {
-        come.setRelease(come.getPlain() + more);
+        received.setRelease(received.getPlain() + more);
     }
 
     boolean have(long awaited) {
-        return come.get() >= awaited;
+        return received.get() >= awaited;
     }
 }

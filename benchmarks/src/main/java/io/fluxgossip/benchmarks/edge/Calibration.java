@@ -1,17 +1,17 @@
 package io.fluxgossip.benchmarks.edge;
 
-/** Measures how much of the machine this process gets at the moment, with a loop that always does the same work. */
+/** Detects when the machine is busy with other work, by timing a loop that always does the same work. */
 final class Calibration {
 
     private static final int STEPS = 400_000;
 
-    /** A slice is slow if the machine is, before or after it. */
+    /** Multiple of the best time of the loop above which the machine counts as slow. */
     private static final double SLOW = 1.3;
 
     private long best = Long.MAX_VALUE;
     private long sink;
 
-    /** Takes about a millisecond. */
+    /** Runs the loop, which takes about a millisecond, and returns its time in nanoseconds. */
     long nanos() {
         long begin = System.nanoTime();
         long state = begin | 1;
@@ -30,7 +30,7 @@ final class Calibration {
         return nanos > best * SLOW;
     }
 
-    /** So that nothing is left out as useless. */
+    /** Reads {@code sink}, so that the JIT compiler cannot remove the loop. */
     @Override
     public String toString() {
         return best + " ns, " + sink;

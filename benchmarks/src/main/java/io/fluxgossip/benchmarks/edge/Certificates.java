@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 /** Certificates with P-256 keys, signed by an authority that exists for one measurement. */
 final class Certificates {
 
-    /** Long enough for no node to warn. */
-    private static final Duration LIFE = Duration.ofDays(365);
+    /** Validity of a certificate, long enough that no node warns of its expiry. */
+    private static final Duration VALIDITY = Duration.ofDays(365);
 
     private final X509Bundle authority = issued("authority", null);
 
@@ -24,7 +24,7 @@ final class Certificates {
         CertificateBuilder builder = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=" + name)
-                .notAfter(Instant.now().plus(LIFE))
+                .notAfter(Instant.now().plus(VALIDITY))
                 .setIsCertificateAuthority(by == null);
         try {
             return by == null ? builder.buildSelfSigned() : builder.buildIssuedBy(by);
@@ -40,7 +40,7 @@ final class Certificates {
                 own.getKeyPair().getPrivate(), own.getCertificatePathList(), List.of(authority.getCertificate()))));
     }
 
-    /** The context of somebody who dials a member. */
+    /** Returns the TLS context of a client that connects to a member. */
     SSLContext context() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(

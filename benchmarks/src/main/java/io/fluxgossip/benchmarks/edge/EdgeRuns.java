@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 public final class EdgeRuns {
 
     /**
-     * How much is measured.
+     * The size of a measurement.
      *
-     * @param updates in a burst; a fifth of it of 1 KiB
-     * @param turns of bursts
-     * @param singles turns of one update
+     * @param updates the number of 64 B updates in a burst; bursts of 1 KiB have a fifth as many, and at least 1,000
+     * @param turns the number of measured bursts of each load
+     * @param singles the number of measured single updates
      */
     public record Size(int updates, int turns, int singles) {
         public static final Size FULL = new Size(100_000, 12, 400);
@@ -34,9 +34,9 @@ public final class EdgeRuns {
     }
 
     /**
-     * Bursts by load, and updates that are sent alone.
+     * The times of bursts, by load, and of single updates.
      *
-     * @param handshakes full ones of TLS in a second
+     * @param handshakes full TLS handshakes per second
      */
     public record Result(Map<Load, Slices> bursts, Slices singles, List<Double> handshakes) {}
 

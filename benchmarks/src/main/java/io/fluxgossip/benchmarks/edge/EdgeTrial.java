@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
- * Measures all ways in turn, in short slices, so that they share the machine. Slices in which the machine was slow do
- * not count.
+ * Measures the contenders in turn, in short slices, so that changes in the machine's load affect all of them. A turn is
+ * discarded if the machine was slow before or after one of its slices.
  */
 public final class EdgeTrial implements AutoCloseable {
 
@@ -20,11 +20,11 @@ public final class EdgeTrial implements AutoCloseable {
     public enum Contender {
         /** Two nodes of this project. */
         NODES,
-        /** Two more, with mutual TLS between them. */
+        /** Two nodes with mutual TLS. */
         TLS,
         /** RSocket, fire-and-forget. */
         RSOCKET,
-        /** Frames behind their length on Reactor Netty. */
+        /** Length-prefixed frames on Reactor Netty. */
         TCP
     }
 
@@ -48,7 +48,7 @@ public final class EdgeTrial implements AutoCloseable {
         }
     }
 
-    /** What each way took, in seconds: a slice of each beside the others, in the order in which they were run. */
+    /** The time of each slice in seconds, by contender. Equal indexes belong to the same turn. */
     public record Slices(Map<Contender, List<Double>> seconds) {
 
         static Slices none() {
@@ -59,17 +59,17 @@ public final class EdgeTrial implements AutoCloseable {
             return seconds.computeIfAbsent(contender, none -> new ArrayList<>());
         }
 
-        /** Of the slices that count: the median. */
+        /** Returns the median time of a contender, in seconds. */
         public double median(Contender contender) {
             return new Spread(of(contender)).median();
         }
 
-        /** How much longer the others take than the nodes, turn by turn, each of which shares a moment. */
+        /** Returns the time of another contender divided by that of the nodes, for each turn. */
         public Spread speedUpOver(Contender floor) {
             return ratios(floor, Contender.NODES);
         }
 
-        /** How much longer the nodes take than the others, likewise. */
+        /** Returns the time of the nodes divided by that of another contender, for each turn. */
         public Spread slowDownFrom(Contender floor) {
             return ratios(Contender.NODES, floor);
         }
@@ -87,23 +87,23 @@ public final class EdgeTrial implements AutoCloseable {
         }
     }
 
-    /** Bursts that do not count: what all loads run through is to be compiled before one of them is measured. */
+    /** Sends unmeasured bursts, so that the code of all loads is compiled before any is measured. */
     void warmUp(Load load, int turns) throws TimeoutException {
         warmUp(turns, way -> way.carry(load));
     }
 
-    /** Bursts, until as many turns count, or three times as many were tried. */
+    /** Measures bursts until this many turns are kept, or three times as many have been tried. */
     Slices bursts(Load load, int turns) throws TimeoutException {
         return turns(turns, way -> way.carry(load));
     }
 
-    /** One update at a time. */
+    /** Measures single updates, after a warm-up. */
     Slices singles(Load load, int turns) throws TimeoutException {
         warmUp(WARM_UP_SINGLES * turns, way -> way.carryOne(load));
         return turns(turns, way -> way.carryOne(load));
     }
 
-    /** Full TLS handshakes with a node in a second, one after the other. */
+    /** Returns the number of sequential full TLS handshakes with a node per second. */
     double handshakes(int turns) {
         return handshakes.perSecond(calibration, turns);
     }
@@ -138,10 +138,10 @@ public final class EdgeTrial implements AutoCloseable {
     }
 
     private Way way(Contender contender) {
-        return Objects.requireNonNull(ways.get(contender), "there is one for each");
+        return Objects.requireNonNull(ways.get(contender), "no way for the contender");
     }
 
-    /** Each begins as often as the others. */
+    /** Rotates the order, so that each contender is first equally often. */
     private static List<Contender> inTurn(int turn) {
         List<Contender> order = new ArrayList<>(List.of(Contender.values()));
         Collections.rotate(order, turn);

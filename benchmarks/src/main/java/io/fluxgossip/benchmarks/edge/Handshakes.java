@@ -10,13 +10,10 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/**
- * Opens connections to a node one after the other, each until both sides have exchanged certificates. Both nodes run in
- * this process.
- */
+/** Measures TLS handshakes with a node, one connection after the other. Client and node run in this process. */
 final class Handshakes {
 
-    private static final int A_TURN = 20;
+    private static final int PER_TURN = 20;
 
     private final Address node;
     private final SSLSocketFactory sockets;
@@ -30,7 +27,7 @@ final class Handshakes {
         }
     }
 
-    /** The median over turns, after as many that do not count; nor do those in which the machine gave less. */
+    /** Returns the median rate over the turns, after as many warm-up turns. Discards turns on a slow machine. */
     double perSecond(Calibration calibration, int turns) {
         for (int warmUp = 0; warmUp < turns; warmUp++) {
             turn();
@@ -40,7 +37,7 @@ final class Handshakes {
             boolean slow = calibration.isSlow(calibration.nanos());
             double seconds = turn();
             if (!slow && !calibration.isSlow(calibration.nanos())) {
-                rates.add(A_TURN / seconds);
+                rates.add(PER_TURN / seconds);
             }
         }
         return new Spread(rates).median();
@@ -48,13 +45,13 @@ final class Handshakes {
 
     private double turn() {
         long begin = System.nanoTime();
-        for (int handshake = 0; handshake < A_TURN; handshake++) {
+        for (int handshake = 0; handshake < PER_TURN; handshake++) {
             shakeHands();
         }
         return (System.nanoTime() - begin) / 1e9;
     }
 
-    /** Without the node's name, since Java would resume the last session with it. */
+    /** Performs one handshake. Passes no host name, since Java would then resume the previous session. */
     private void shakeHands() {
         try (Socket plain = new Socket(node.host(), node.port());
                 SSLSocket socket = (SSLSocket) sockets.createSocket(plain, null, -1, true)) {

@@ -3,9 +3,9 @@ package io.fluxgossip.benchmarks.edge;
 /**
  * The updates of a measurement.
  *
- * @param updates how many
- * @param keys among how many keys; as many as updates if each has its own
- * @param valueBytes bytes of a value, 8 or more
+ * @param updates the number of updates
+ * @param keys the number of keys that they write in rotation
+ * @param valueBytes the size of a value, 8 or more
  */
 public record Load(int updates, int keys, int valueBytes) {
 
@@ -16,7 +16,7 @@ public record Load(int updates, int keys, int valueBytes) {
         return KEY_BYTES + valueBytes;
     }
 
-    /** Each to another key. */
+    /** Returns whether each update has its own key. */
     public boolean isDistinct() {
         return keys == updates;
     }

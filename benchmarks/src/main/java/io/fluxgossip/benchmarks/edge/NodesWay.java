@@ -33,7 +33,7 @@ final class NodesWay implements Way {
     private final List<String> keys = new ArrayList<>();
     private long number;
 
-    /** @param secured what becomes of the node with this name before it starts */
+    /** @param secured configures the node with this name before it starts */
     NodesWay(BiFunction<String, RSocketGossip, RSocketGossip> secured) throws TimeoutException {
         here = secured.apply("here", RSocketGossip.cluster("edge").name("here")).startNow(START);
         there = secured.apply("there", RSocketGossip.cluster("edge").name("there"))
@@ -66,11 +66,11 @@ final class NodesWay implements Way {
         key(load.keys());
         from.putAll(Flux.range(0, load.updates()).map(update -> Map.entry(keys.get(update % load.keys()), value)))
                 .block(WRITE);
-        long end = Waiting.until(() -> isThere(keys.get((load.updates() - 1) % load.keys())));
+        long end = Waiting.until(() -> hasArrived(keys.get((load.updates() - 1) % load.keys())));
         for (int key = 0; key < load.keys(); key++) {
             String each = keys.get(key);
-            if (!isThere(each)) {
-                end = Waiting.until(() -> isThere(each));
+            if (!hasArrived(each)) {
+                end = Waiting.until(() -> hasArrived(each));
             }
         }
         return end;
@@ -81,10 +81,10 @@ final class NodesWay implements Way {
         byte[] value = nextValue(load);
         String key = key(0);
         from.put(key, value).subscribe();
-        return Waiting.spinning(() -> isThere(key));
+        return Waiting.spinning(() -> hasArrived(key));
     }
 
-    private boolean isThere(String key) {
+    private boolean hasArrived(String key) {
         byte[] value = to.get(key);
         return value != null && ByteBuffer.wrap(value).getLong() == number;
     }

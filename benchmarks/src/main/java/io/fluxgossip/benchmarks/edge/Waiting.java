@@ -4,28 +4,28 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what another thread does. */
+/** Waits for a condition that another thread makes true, for at most 20 seconds. */
 final class Waiting {
 
-    private static final long AT_MOST_NANOS = 20_000_000_000L;
+    private static final long TIMEOUT_NANOS = 20_000_000_000L;
     private static final long PAUSE_NANOS = 20_000;
 
     private Waiting() {}
 
-    /** Looks now and then; returns when it was there. */
-    static long until(BooleanSupplier there) throws TimeoutException {
-        long deadline = System.nanoTime() + AT_MOST_NANOS;
-        while (!there.getAsBoolean()) {
+    /** Polls with short pauses, and returns the {@link System#nanoTime()} at which the condition held. */
+    static long until(BooleanSupplier condition) throws TimeoutException {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (!condition.getAsBoolean()) {
             check(deadline);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         return System.nanoTime();
     }
 
-    /** Looks all the time; returns when it was there. */
-    static long spinning(BooleanSupplier there) throws TimeoutException {
-        long deadline = System.nanoTime() + AT_MOST_NANOS;
-        while (!there.getAsBoolean()) {
+    /** Busy-waits, and returns the {@link System#nanoTime()} at which the condition held. */
+    static long spinning(BooleanSupplier condition) throws TimeoutException {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (!condition.getAsBoolean()) {
             check(deadline);
             Thread.onSpinWait();
         }
@@ -34,7 +34,7 @@ final class Waiting {
 
     private static void check(long deadline) throws TimeoutException {
         if (System.nanoTime() > deadline) {
-            throw new TimeoutException("what was sent was not there after " + AT_MOST_NANOS / 1_000_000_000 + " s");
+            throw new TimeoutException("the updates have not arrived after " + TIMEOUT_NANOS / 1_000_000_000 + " s");
         }
     }
 }

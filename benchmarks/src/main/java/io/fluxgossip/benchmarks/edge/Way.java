@@ -6,19 +6,18 @@ import java.util.concurrent.TimeoutException;
 interface Way {
 
     /**
-     * Carries a burst, and returns when all of it is there.
+     * Sends a burst, and waits until all of it has arrived.
      *
-     * @return when that was, by the clock of {@link System#nanoTime()}: looking whether nothing is missing takes time,
-     *     too
-     * @throws TimeoutException if it is not after a while
+     * @return the {@link System#nanoTime()} of the last arrival, which excludes the final check for missing updates
+     * @throws TimeoutException if the burst has not arrived after 20 seconds
      */
     long carry(Load load) throws TimeoutException;
 
     /**
-     * Carries one update, and returns as soon as it is seen to be there.
+     * Sends one update, and busy-waits until it has arrived.
      *
-     * @return when that was
-     * @throws TimeoutException if it is not after a while
+     * @return the {@link System#nanoTime()} of the arrival
+     * @throws TimeoutException if the update has not arrived after 20 seconds
      */
     long carryOne(Load load) throws TimeoutException;
 

@@ -1,7 +1,4 @@
-/**
- * This package measures two nodes beside the floor, RSocket and plain TCP over loopback, slice by slice in turn. It
- * depends on {@code jvm} alone.
- */
+/** Compares two nodes with their lower bounds, RSocket and plain TCP over loopback. Depends on {@code jvm} only. */
 @NullMarked
 package io.fluxgossip.benchmarks.edge;
 

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Three nodes that write as fast as they can, each with a subscriber that stores all changes. Growth over time becomes
- * visible, and at the end all replicas and subscribers must have the last value of each key.
+ * Three nodes that write as fast as they can, each with a subscriber that stores all changes. Reports memory and delay
+ * over time. At the end all replicas and subscribers must have the last value of each key.
  */
 public final class Endurance {
 
@@ -41,30 +41,31 @@ public final class Endurance {
     private final Consumer<String> progress;
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final List<GossipNode> nodes = new ArrayList<>();
-    private final List<Map<String, String>> told = new ArrayList<>();
+    private final List<Map<String, String>> subscriberValues = new ArrayList<>();
 
-    /** @param progress is told after each tenth of the time how far it is */
+    /** @param progress receives a line after each tenth of the time */
     public Endurance(Duration time, Consumer<String> progress) {
         this.time = time;
         this.progress = progress;
     }
 
     /**
-     * A tenth of the time.
+     * The figures of one tenth of the time.
      *
-     * @param rate updates a second, of all nodes together
-     * @param heapBytes that can be reached at its end
-     * @param directBytes that Netty holds for buffers at its end
-     * @param p50 milliseconds from a write until a subscriber at another node has it, the median
-     * @param p99 the same, 99th percentile
+     * @param rate updates per second, of all nodes together
+     * @param heapBytes the reachable heap at its end
+     * @param directBytes the direct memory of Netty at its end
+     * @param p50 the median milliseconds from a write until a subscriber on another node receives it
+     * @param p99 the 99th percentile of the same delays
      */
     public record Part(Duration until, double rate, long heapBytes, long directBytes, double p50, double p99) {}
 
     /**
-     * The figures of all the time, and what went wrong.
+     * The figures of the whole run, and its failures.
      *
-     * @param refused what nodes have refused of each other: frames, runs and pushes
-     * @param lost keys whose last value is not held by a replica or a subscriber after half a minute, each counted once
+     * @param refused the number of frames, segments and pushes that nodes have refused
+     * @param lost the number of keys whose last value is missing at a replica or a subscriber 30 seconds after the
+     *     writes
      */
     public record Result(List<Part> parts, long refused, long lost) {}
 
@@ -105,19 +106,19 @@ public final class Endurance {
                     .startNow(LIMIT);
             nodes.add(node);
             Topic<String, String> topic = node.topic(SPEC);
-            Map<String, String> heard = new ConcurrentHashMap<>();
+            Map<String, String> values = new ConcurrentHashMap<>();
             topic.changes().subscribe(change -> {
                 if (change instanceof Change.Put<String, String> put) {
-                    heard.put(put.key(), put.value());
+                    values.put(put.key(), put.value());
                 }
             });
             topics.add(topic);
-            told.add(heard);
+            subscriberValues.add(values);
         }
         return topics;
     }
 
-    /** Until the time is over; what the last collection of garbage has delayed does not count. */
+    /** Measures one part. First discards the delays caused by the garbage collection after the previous part. */
     private Part part(Duration until, List<Writer> writers, Latencies latencies) {
         latencies.take();
         long before = written(writers);
@@ -164,9 +165,10 @@ public final class Endurance {
 
     private long missing(List<Topic<String, String>> topics, Map<String, String> last) {
         return last.entrySet().stream()
-                .filter(entry -> !topics.stream()
-                                .allMatch(topic -> entry.getValue().equals(topic.get(entry.getKey())))
-                        || !told.stream().allMatch(heard -> entry.getValue().equals(heard.get(entry.getKey()))))
+                .filter(entry ->
+                        !topics.stream().allMatch(topic -> entry.getValue().equals(topic.get(entry.getKey())))
+                                || !subscriberValues.stream()
+                                        .allMatch(values -> entry.getValue().equals(values.get(entry.getKey()))))
                 .count();
     }
 }

@@ -26,12 +26,12 @@ final class Latencies implements AutoCloseable {
         millis.add((System.nanoTime() - sent) / 1e6);
     }
 
-    /** Writes one more. */
+    /** Writes a probe whose value is the current time. */
     void send() {
         from.put(KEY, String.valueOf(System.nanoTime())).subscribe();
     }
 
-    /** Those since the last time, in milliseconds. */
+    /** Returns the delays since the last call, in milliseconds. */
     synchronized Spread take() {
         Spread taken = new Spread(millis);
         millis.clear();

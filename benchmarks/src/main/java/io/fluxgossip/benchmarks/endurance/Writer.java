@@ -15,10 +15,10 @@ import reactor.core.publisher.Flux;
 final class Writer {
 
     private static final int KEYS = 10_000;
-    private static final int AT_ONCE = 1_000;
+    private static final int BATCH = 1_000;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** With the number before it a value of 64 characters. */
+    /** Completes the 12 digits of the number to a value of 64 characters. */
     private static final String PADDING = "v".repeat(52);
 
     private final Topic<String, String> topic;
@@ -28,7 +28,7 @@ final class Writer {
     private volatile boolean ending;
     private volatile long written;
 
-    /** @param name of the thread, and what its keys begin with */
+    /** @param name the name of the thread, and the prefix of its keys */
     Writer(String name, Topic<String, String> topic) {
         this.topic = topic;
         this.keys = IntStream.range(0, KEYS)
@@ -44,9 +44,9 @@ final class Writer {
     private void write() {
         while (!ending) {
             long first = written;
-            topic.putAll(Flux.range(0, AT_ONCE).map(next -> Map.entry(key(first + next), value(first + next))))
+            topic.putAll(Flux.range(0, BATCH).map(next -> Map.entry(key(first + next), value(first + next))))
                     .block(LIMIT);
-            written = first + AT_ONCE;
+            written = first + BATCH;
         }
     }
 
@@ -62,7 +62,7 @@ final class Writer {
         return written;
     }
 
-    /** Returns when the last write was taken; fails if one was not. */
+    /** Stops writing, and waits for the last batch. Throws if a write has failed. */
     void end() throws InterruptedException, ExecutionException {
         ending = true;
         writing.get();

@@ -1,4 +1,4 @@
-/** This package keeps nodes at their limit for minutes, and looks at what becomes of them. Knows {@code jvm}. */
+/** Keeps nodes at full load for minutes, and reports their memory and delay over time. Depends on {@code jvm}. */
 @NullMarked
 package io.fluxgossip.benchmarks.endurance;
 

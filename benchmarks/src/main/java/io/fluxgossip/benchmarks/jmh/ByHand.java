@@ -60,7 +60,7 @@ final class ByHand {
         return 1 + sized(entry.key().size()) + 1 + sized(value) + 1 + size(step);
     }
 
-    /** What has this many bytes, and its length before it. */
+    /** Returns the size of a field of this many bytes, including its length prefix. */
     private static int sized(int bytes) {
         return size(bytes) + bytes;
     }

@@ -31,23 +31,23 @@ public class ChangesBenchmark {
     private static final Duration START = Duration.ofSeconds(30);
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());
 
-    /** How many of them. */
+    /** Number of subscribers. */
     @Param({"1", "10", "100"})
     public int subscribers;
 
-    private final AtomicLong told = new AtomicLong();
+    private final AtomicLong received = new AtomicLong();
     private final List<Disposable> subscriptions = new ArrayList<>();
     private @Nullable GossipNode node;
     private @Nullable Topic<String, String> topic;
     private long awaited;
 
-    /** Each of them is caught up. */
+    /** Starts the node, and waits until each subscriber has caught up. */
     @Setup
     public void start() {
         GossipNode started = RSocketGossip.cluster("benchmark").startNow(START);
         Topic<String, String> opened = started.topic(SPEC);
         for (int i = 0; i < subscribers; i++) {
-            subscriptions.add(opened.changes().subscribe(change -> told.incrementAndGet()));
+            subscriptions.add(opened.changes().subscribe(change -> received.incrementAndGet()));
         }
         node = started;
         topic = opened;
@@ -55,7 +55,7 @@ public class ChangesBenchmark {
         await();
     }
 
-    /** And all is over. */
+    /** Cancels the subscriptions, and closes the node. */
     @TearDown
     public void stop() {
         subscriptions.forEach(Disposable::dispose);
@@ -65,12 +65,12 @@ public class ChangesBenchmark {
     }
 
     private void await() {
-        while (told.get() < awaited) {
+        while (received.get() < awaited) {
             Thread.onSpinWait();
         }
     }
 
-    /** A put, and all its news. */
+    /** Writes once, and waits until all subscribers have received the change. */
     @Benchmark
     public void putUntilAllAreTold() {
         awaited += subscribers;

@@ -35,14 +35,14 @@ public class CodecBenchmark {
     private ByteBuf frame = Unpooled.EMPTY_BUFFER;
     private final Origins origins = new Origins();
 
-    /** Both write the same. */
+    /** Builds the push, and checks that both encoders produce the same bytes. */
     @Setup
     public void begin() {
         push = Cores.push(Cores.THERE, 0, 1_000, 1, entries);
         frame = Unpooled.copiedBuffer(new FrameWriter(new Frame.Tell(push)).write(ALLOCATOR));
         ByteBuf byHand = byHandWritten();
         if (!byHand.equals(frame)) {
-            throw new IllegalStateException("what was written by hand is not the same");
+            throw new IllegalStateException("ByHand and FrameWriter produce different bytes");
         }
     }
 
@@ -56,7 +56,7 @@ public class CodecBenchmark {
         return size;
     }
 
-    /** The floor. */
+    /** The lower bound: the encoder without checks. */
     @Benchmark
     public int byHand() {
         ByteBuf written = byHandWritten();
@@ -72,7 +72,7 @@ public class CodecBenchmark {
         return buffer.writerIndex(size);
     }
 
-    /** Bytes to a message. */
+    /** Decodes a frame. */
     @Benchmark
     public Frame read() {
         return FrameReader.read(frame, origins);

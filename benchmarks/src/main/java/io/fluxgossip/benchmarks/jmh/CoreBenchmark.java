@@ -27,21 +27,21 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class CoreBenchmark {
 
-    /** A core that writes, and one peer that takes all of it. */
+    /** A core that writes, with one peer that accepts every push. */
     @State(Scope.Benchmark)
     public static class Writer {
         private GossipCore core = Cores.alone(Cores.HERE);
         private final HotKeys keys = new HotKeys();
         private final Bytes value = Cores.value();
 
-        /** A core that holds nothing yet. */
+        /** Starts each iteration with an empty core. */
         @Setup(Level.Iteration)
         public void begin() {
             core = Cores.linked(Cores.HERE, Cores.THERE);
         }
     }
 
-    /** A write, the push to one peer that comes of it, and the link's word that it takes more. */
+    /** A write, its push to one peer, and the signal that the connection is ready again. */
     @Benchmark
     public List<Effect> write(Writer writer) {
         List<Effect> effects = writer.core
@@ -51,7 +51,7 @@ public class CoreBenchmark {
         return effects;
     }
 
-    /** What a peer pushes, made before; a new core each time that all of it was heard. */
+    /** A core that receives prepared pushes. It is replaced with an empty one after the last push. */
     @State(Scope.Benchmark)
     public static class Hearer {
 
@@ -63,7 +63,7 @@ public class CoreBenchmark {
         private GossipCore core = Cores.alone(Cores.HERE);
         private int next;
 
-        /** Of one writer, to a thousand keys in turn. */
+        /** Prepares the pushes of one writer, to 1,000 keys in rotation. */
         @Setup
         public void begin() {
             pushes.clear();
@@ -84,7 +84,7 @@ public class CoreBenchmark {
         }
     }
 
-    /** A push is applied: entries of it, at once. */
+    /** Applies one push with all of its entries. */
     @Benchmark
     public List<Effect> heard(Hearer hearer) {
         Message.Push push = hearer.nextPush();
@@ -99,7 +99,7 @@ public class CoreBenchmark {
         private final GossipCore core = Cores.linked(Cores.HERE, Cores.THERE);
         private Message.Exchange behind = new Message.Exchange(List.of());
 
-        /** And a question of somebody who lacks the last entry of each origin. */
+        /** Fills the core, and prepares the request of a peer that lacks the last entry of each origin. */
         @Setup
         public void begin() {
             Cores.fill(core, Cores.THERE, Cores.history(100_000, ORIGINS));
@@ -115,7 +115,7 @@ public class CoreBenchmark {
         return full.core.replica(Cores.TOPIC).digest();
     }
 
-    /** The delta of 100 entries that somebody lacks, one of each origin, out of 100,000. */
+    /** Answers a peer that lacks 100 of 100,000 entries, one of each origin. */
     @Benchmark
     public Message.Answer delta(Full full) {
         return full.core.answer(Cores.NOW, Cores.THERE, full.behind).answer();

@@ -25,18 +25,18 @@ final class Cores {
 
     static final String TOPIC = "topic";
 
-    /** Where time stands still. */
+    /** The fixed time of all inputs, in milliseconds since the epoch. */
     static final long NOW = 1_767_225_600_000L;
 
     static final NodeId HERE = new NodeId("node-here", 1);
     static final NodeId THERE = new NodeId("node-there", 1);
 
     private static final int MAX_KEYS = 10_000_000;
-    private static final int FILLED_AT_ONCE = 1_000;
+    private static final int ENTRIES_PER_PUSH = 1_000;
 
     private Cores() {}
 
-    /** A core that knows the other one and is connected with it; the first round is still to come. */
+    /** Returns a core that has the peer as a member and is connected to it, before its first round. */
     static GossipCore linked(NodeId self, NodeId peer) {
         GossipCore core = alone(self);
         core.setMembers(NOW, LiveView.of(List.of(self, peer)));
@@ -64,29 +64,29 @@ final class Cores {
         return Bytes.wrap(new byte[64]);
     }
 
-    /** All that many origins have written, each as many keys as the others, cut into deltas of a size that travels. */
+    /** Returns pushes of up to 1,000 entries that write these keys, divided evenly among the origins. */
     static List<Message.Push> history(int keys, int origins) {
         List<Message.Push> pushes = new ArrayList<>();
         int each = keys / origins;
         for (int origin = 0; origin < origins; origin++) {
-            for (int first = 0; first < each; first += FILLED_AT_ONCE) {
-                int count = Math.min(FILLED_AT_ONCE, each - first);
+            for (int first = 0; first < each; first += ENTRIES_PER_PUSH) {
+                int count = Math.min(ENTRIES_PER_PUSH, each - first);
                 pushes.add(push(origin(origin), origin * each + first, MAX_KEYS, first, count));
             }
         }
         return pushes;
     }
 
-    /** A timestamp of the hybrid clock, an hour before now or later. */
+    /** Returns the timestamp of the write with this number. Timestamps start an hour before {@link #NOW}. */
     static long time(int number) {
         return ((NOW - 3_600_000) << 16) + number;
     }
 
     /**
-     * Entries of one origin that follow each other.
+     * Returns a push with consecutive entries of one origin.
      *
-     * @param keys how many keys there are, taken in turn
-     * @param before how many the origin has written before them
+     * @param keys the number of keys, which are written in rotation
+     * @param before the number of earlier writes of the origin
      */
     static Message.Push push(NodeId origin, int firstKey, int keys, int before, int count) {
         List<Entry> entries = new ArrayList<>(count);
@@ -102,7 +102,7 @@ final class Cores {
         history.forEach(push -> core.receive(NOW, peer, push));
     }
 
-    /** The effect of this kind. */
+    /** Returns the first effect of this kind, or throws if there is none. */
     static <E extends Effect> E only(List<Effect> effects, Class<E> kind) {
         for (Effect effect : effects) {
             if (kind.isInstance(effect)) {

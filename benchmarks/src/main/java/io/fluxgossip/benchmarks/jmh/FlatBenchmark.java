@@ -21,11 +21,11 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class FlatBenchmark {
 
-    /** How much there is. */
+    /** Cores that are filled with a given amount of data. */
     @State(Scope.Benchmark)
     public static class Held {
 
-        /** Keys, and origins that have written them. */
+        /** The number of keys and of the origins that have written them, as {@code KEYSxORIGINS}. */
         @Param({"1000x3", "1000x1000", "1000000x3", "1000000x1000"})
         public String held = "";
 
@@ -35,7 +35,7 @@ public class FlatBenchmark {
         private final HotKeys keys = new HotKeys();
         private final Bytes value = Cores.value();
 
-        /** All of them hold the same entries. */
+        /** Fills all cores with the same entries. */
         @Setup
         public void fill() {
             int times = held.indexOf('x');
@@ -55,7 +55,7 @@ public class FlatBenchmark {
                 .effects();
     }
 
-    /** A write, and the push that comes of it. */
+    /** A write and its push to one peer. */
     @Benchmark
     public List<Effect> push(Held held) {
         List<Effect> effects = held.linked
@@ -65,13 +65,13 @@ public class FlatBenchmark {
         return effects;
     }
 
-    /** A round between two that are equal: timer, question, answer. */
+    /** An exchange between two equal replicas: timer, request and answer. */
     @Benchmark
     public Message.Answer idleExchange(Held held) {
         return held.pair.exchange();
     }
 
-    /** The messages and effects of such a round, made by hand. */
+    /** The lower bound for {@link #idleExchange}: only allocates its messages and effects. */
     @Benchmark
     public Answered idleFrames() {
         return IdlePair.frames();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** The heap that one entry of a replica needs: a key of 16 bytes, a value of 64, and the objects around them. */
 final class HeapPerEntry {
 
-    private static final int AT_ONCE = 1_000;
+    private static final int ENTRIES_PER_PUSH = 1_000;
 
     private HeapPerEntry() {}
 
@@ -32,8 +32,8 @@ final class HeapPerEntry {
     static double received(int keys) {
         return perEntry(keys, core -> {
             Origins origins = new Origins();
-            for (int key = 0; key < keys; key += AT_ONCE) {
-                Message.Push push = Cores.push(Cores.THERE, key, keys, key, Math.min(AT_ONCE, keys - key));
+            for (int key = 0; key < keys; key += ENTRIES_PER_PUSH) {
+                Message.Push push = Cores.push(Cores.THERE, key, keys, key, Math.min(ENTRIES_PER_PUSH, keys - key));
                 core.receive(Cores.NOW, Cores.THERE, (Message.Push) overTheWire(push, origins));
             }
         });

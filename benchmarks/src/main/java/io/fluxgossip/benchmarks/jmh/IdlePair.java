@@ -14,7 +14,7 @@ import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Summary;
 import java.util.List;
 
-/** Two cores with equal content, one of which asks the other whether they are equal. */
+/** Two cores with equal content, one of which starts exchanges with the other. */
 final class IdlePair {
 
     private static final Timer ROUND = Timer.round(Mode.DEFAULT_INTERVAL.toMillis());
@@ -39,7 +39,7 @@ final class IdlePair {
         }
     }
 
-    /** What one of them wants, and all that comes of it; timers are not wound. */
+    /** Delivers the messages of one core, and all messages that they cause. Ignores timers. */
     private void carryOut(List<Effect> effects, GossipCore from, GossipCore to) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send tell) {
@@ -53,7 +53,7 @@ final class IdlePair {
         }
     }
 
-    /** A round of one of them, from the timer to the answer.  */
+    /** Runs one exchange, from the timer to the answer. */
     Message.Answer exchange() {
         now += Mode.DEFAULT_INTERVAL.toMillis();
         Message.Exchange question =
@@ -63,7 +63,7 @@ final class IdlePair {
         return answer;
     }
 
-    /** The messages and effects of such a round alone: what it cannot do without. */
+    /** Only allocates the messages and effects of one exchange, as a lower bound for its cost. */
     static Answered frames() {
         DigestRequest same = new DigestRequest.Compare(Cores.TOPIC, SOME, false, AgreementView.NONE);
         Message.Exchange question = new Message.Exchange(List.of(same), Summary.NONE, PiggybackedUpdates.NONE);

@@ -26,10 +26,10 @@ public final class JmhRuns {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
 
     /**
-     * How much is measured.
+     * The size of a measurement.
      *
-     * @param forks JVMs for each benchmark; 0 is this one
-     * @param seconds of an iteration
+     * @param forks the number of JVMs for each benchmark; 0 runs it in this one
+     * @param seconds the length of an iteration
      */
     public record Size(int forks, int warmUps, int iterations, double seconds, int keys) {
         public static final Size FULL = new Size(1, 4, 5, 0.5, 100_000);
@@ -58,9 +58,9 @@ public final class JmhRuns {
     }
 
     /**
-     * A benchmark with its parameters.
+     * The result of a benchmark with one set of parameters.
      *
-     * @param error half of the interval that has the mean with 99.9 %; NaN of one iteration
+     * @param error half the width of the 99.9 % confidence interval; NaN for a single iteration
      * @param allocated bytes per operation; NaN if that is not known
      */
     public record Row(String name, double score, double error, String unit, double allocated) {}

@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Shows whether the cost of reading a counter grows with the number of nodes that have counted. It may only do so after
- * a change.
+ * Shows whether the cost of reading a counter grows with its number of writers. It should grow only for the first read
+ * after a change.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -67,11 +67,11 @@ public class MergingBenchmark {
         return topic;
     }
 
-    /** A counter that each of some nodes has counted up once. */
+    /** A counter that each of several nodes has incremented once. */
     @State(Scope.Benchmark)
     public static class Counted {
 
-        /** How many nodes. */
+        /** Number of nodes that increment the counter. */
         @Param({"1", "10", "100", "1000"})
         public int writers;
 
@@ -80,14 +80,14 @@ public class MergingBenchmark {
         private @Nullable Entry last;
         private int written;
 
-        /** All have counted. */
+        /** Applies one increment of each writer. */
         @Setup
         public void count() {
             for (int other = 1; other < writers; other++) {
                 NodeId origin = Cores.origin(other);
-                take(null, write(counterOf(origin), origin));
+                apply(null, write(counterOf(origin), origin));
             }
-            countOn();
+            increment();
         }
 
         private Entry write(MergedTopic topic, NodeId origin) {
@@ -96,14 +96,14 @@ public class MergingBenchmark {
             return new Entry(write.key(), write.value(), new Version(Cores.time(written), origin));
         }
 
-        private void take(@Nullable Entry before, Entry cell) {
+        private void apply(@Nullable Entry before, Entry cell) {
             reader.onCellsChanged(List.of(Update.of(cell, before)), false);
         }
 
-        void countOn() {
+        void increment() {
             Entry next = write(writer, Cores.THERE);
             writer.onCellsChanged(List.of(Update.of(next, last)), false);
-            take(last, next);
+            apply(last, next);
             last = next;
         }
 
@@ -114,16 +114,16 @@ public class MergingBenchmark {
         }
     }
 
-    /** A read of what has not changed. */
+    /** Reads the unchanged counter. */
     @Benchmark
     public @Nullable Bytes read(Counted counted) {
         return counted.read();
     }
 
-    /** One node counts on, and the sum is read. */
+    /** Applies an increment of one node, and reads the sum. */
     @Benchmark
     public @Nullable Bytes countAndRead(Counted counted) {
-        counted.countOn();
+        counted.increment();
         return counted.read();
     }
 }

@@ -28,15 +28,15 @@ public class SimulatorBenchmark {
     private static final String TOPIC = "topic";
     private static final Duration STEP = Duration.ofMillis(100);
 
-    /** What happens in it. */
+    /** Counts the events of the simulation. */
     @AuxCounters
     @State(Scope.Thread)
     public static class Events implements Observer {
 
-        /** Inputs of cores. */
+        /** Number of inputs that the cores have handled. */
         public long events;
 
-        /** In each iteration anew. */
+        /** Resets the count for each iteration. */
         @Setup(Level.Iteration)
         public void begin() {
             events = 0;
@@ -55,7 +55,7 @@ public class SimulatorBenchmark {
         private List<SimulatedNode> nodes = List.of();
         private int written;
 
-        /** With all connections up. */
+        /** Starts the nodes, and runs until their connections are open. */
         @Setup(Level.Iteration)
         public void start() {
             simulation = new Simulation(1);
@@ -68,7 +68,7 @@ public class SimulatorBenchmark {
         }
     }
 
-    /** A tenth of a second with ten updates. */
+    /** Writes ten updates, and simulates 100 ms. */
     @Benchmark
     public void advance(Cluster cluster, Events events) {
         cluster.simulation.observe(events);

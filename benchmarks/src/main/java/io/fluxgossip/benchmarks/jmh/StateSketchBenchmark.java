@@ -33,7 +33,7 @@ public class StateSketchBenchmark {
 
     private Replica replica = Cores.alone(Cores.HERE).replica(Cores.TOPIC);
 
-    /** Each key was written once, by one of many. */
+    /** Fills the replica with keys that were each written once, by one of 100 origins. */
     @Setup
     public void fill() {
         GossipCore core = Cores.linked(Cores.HERE, Cores.THERE);
@@ -41,13 +41,13 @@ public class StateSketchBenchmark {
         replica = core.replica(Cores.TOPIC);
     }
 
-    /** The sum of the state that a peer should hold: computed at each look at one. */
+    /** Computes the sum of the state that a peer should hold, as each check of a peer does. */
     @Benchmark
     public OptionalLong expected() {
         return replica.expectedPeerState().expectedSum(replica.digest());
     }
 
-    /** Every version, and nothing done with it: the floor of what follows. */
+    /** Only iterates over all versions: the lower bound for the benchmarks below. */
     @Benchmark
     public long read() {
         long[] sum = {0};
@@ -61,7 +61,7 @@ public class StateSketchBenchmark {
         return new StateSketchReader(REQUEST, replica);
     }
 
-    /** The same, and the first 16 symbols. */
+    /** The answering side, including the first 16 symbols. */
     @Benchmark
     public Message.StateSymbols beginAndTell() {
         return new StateSketchReader(REQUEST, replica).next(Cores.NOW);

@@ -32,7 +32,7 @@ public class StoreBenchmark {
     private final Bytes value = Cores.value();
     private int written;
 
-    /** Each key has a value. */
+    /** Writes a value to each key. */
     @Setup
     public void fill() {
         for (int key = 0; key < KEYS; key++) {
@@ -41,13 +41,13 @@ public class StoreBenchmark {
         }
     }
 
-    /** Where a reader is. */
+    /** The position of a reading thread in the keys. */
     @State(Scope.Thread)
     public static class Reader {
         private int next;
     }
 
-    /** A read. */
+    /** Reads one key while the other thread writes. */
     @Benchmark
     @Group("underWrites")
     @GroupThreads(1)
@@ -56,7 +56,7 @@ public class StoreBenchmark {
         return store.get(keys[reader.next]);
     }
 
-    /** A write meanwhile. */
+    /** Writes one key while the other thread reads. */
     @Benchmark
     @Group("underWrites")
     @GroupThreads(1)

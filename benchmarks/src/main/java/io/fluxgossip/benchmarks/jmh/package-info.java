@@ -1,7 +1,4 @@
-/**
- * This package is benchmarks for JMH, the runs of them, and the heap that an entry takes. It depends on the package of
- * the JVM alone.
- */
+/** JMH benchmarks, their runner, and the measurement of heap per entry. Depends on {@code jvm} only. */
 @NullMarked
 package io.fluxgossip.benchmarks.jmh;
 

@@ -27,13 +27,13 @@ import reactor.core.publisher.Mono;
 /** Nodes of this process with a durable topic, each with a file in a temporary directory. */
 final class DurableNodes implements AutoCloseable {
 
-    private static final int MOST_KEYS = 4_000_000;
+    private static final int MAX_KEYS = 4_000_000;
 
     static final TopicSpec<String, String> PLAIN =
-            TopicSpec.of("plain", Codec.utf8(), Codec.utf8()).maxKeys(MOST_KEYS).maxBytes(Long.MAX_VALUE);
+            TopicSpec.of("plain", Codec.utf8(), Codec.utf8()).maxKeys(MAX_KEYS).maxBytes(Long.MAX_VALUE);
 
     static final TopicSpec<String, String> DURABLE = TopicSpec.of("durable", Codec.utf8(), Codec.utf8())
-            .maxKeys(MOST_KEYS)
+            .maxKeys(MAX_KEYS)
             .maxBytes(Long.MAX_VALUE)
             .durable();
 
@@ -50,7 +50,7 @@ final class DurableNodes implements AutoCloseable {
         directory = Files.createTempDirectory("journals");
     }
 
-    /** Starts a node of this name, and opens its topic; it has read its file then. */
+    /** Starts a node, and opens its durable topic. The node has read its file when this method returns. */
     GossipNode start(String name) {
         String[] seeds =
                 nodes.stream().limit(1).map(first -> first.address().toString()).toArray(String[]::new);
@@ -64,7 +64,7 @@ final class DurableNodes implements AutoCloseable {
         return node;
     }
 
-    /** Ends all of them at the same time. */
+    /** Closes all nodes at the same time, and waits until they have stopped. */
     void stopAll() {
         nodes.forEach(GossipNode::dispose);
         Flux.fromIterable(nodes).flatMap(GossipNode::onDispose).blockLast(LIMIT);
@@ -77,7 +77,7 @@ final class DurableNodes implements AutoCloseable {
         nodes.remove(node);
     }
 
-    /** Writes so many entries of 80 bytes; of another round they have another value. */
+    /** Writes entries of 80 bytes. Each round writes different values to the same keys. */
     static void write(Topic<String, String> topic, int entries, int round) {
         SplittableRandom random = new SplittableRandom(round);
         topic.putAll(Flux.range(0, entries)
@@ -91,7 +91,7 @@ final class DurableNodes implements AutoCloseable {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** Until all hold the same of the durable topic, and as many keys. */
+    /** Waits until the durable topic is equal on all nodes, and has this many keys. */
     void awaitEqual(int keys) {
         Flux.interval(Duration.ofMillis(20))
                 .onBackpressureDrop()
@@ -110,7 +110,7 @@ final class DurableNodes implements AutoCloseable {
                         && nodes.stream().allMatch(node -> node.topic(DURABLE).size() == keys));
     }
 
-    /** Sent by all nodes so far, those that have ended among them. */
+    /** Returns the bytes that all nodes have sent so far, including nodes that have stopped. */
     long sentBytes() {
         return (long) registry.find(GossipMeter.BYTES_SENT.meterName()).functionCounters().stream()
                 .mapToDouble(FunctionCounter::count)

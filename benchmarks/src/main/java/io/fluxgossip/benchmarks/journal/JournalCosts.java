@@ -26,7 +26,7 @@ public final class JournalCosts {
     private static final int NODES = 5;
     private static final Duration LOAD = Duration.ofMillis(1_500);
 
-    /** Time within which a journal is written, which happens once a second. */
+    /** Pause that lets the journal be written, which happens once a second. */
     private static final Duration REST = Duration.ofMillis(1_500);
 
     /** A result of one turn. */

@@ -12,7 +12,7 @@ public final class Heap {
 
     private Heap() {}
 
-    /** Bytes that can be reached: the least that is used after some collections. Takes a fifth of a second or more. */
+    /** Returns the reachable bytes: the lowest heap usage after each of four collections. Takes 200 ms or more. */
     public static long reachableBytes() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         long least = Long.MAX_VALUE;

@@ -12,7 +12,7 @@ public record Loopback(long bytes, long packets) {
 
     private static final Path COUNTERS = Path.of("/proc/self/net/dev");
 
-    /** Null where the system does not tell. */
+    /** Reads the counters. Returns null if the system does not provide them. */
     public static @Nullable Loopback now() {
         try {
             return Files.readAllLines(COUNTERS).stream()
@@ -27,7 +27,7 @@ public record Loopback(long bytes, long packets) {
         }
     }
 
-    /** What was sent since then. */
+    /** Returns the traffic since an earlier reading. */
     public Loopback since(Loopback before) {
         return new Loopback(bytes - before.bytes, packets - before.packets);
     }

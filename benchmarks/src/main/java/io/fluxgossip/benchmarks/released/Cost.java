@@ -21,12 +21,12 @@ public enum Cost {
         this.unit = unit;
     }
 
-    /** What it is, for people. */
+    /** Returns the label in the table. */
     public String text() {
         return text;
     }
 
-    /** Empty for counts. */
+    /** Returns the unit, which is empty for counts. */
     public String unit() {
         return unit;
     }

@@ -7,9 +7,9 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 
 /**
- * What this process has used so far.
+ * The CPU time, allocations and loopback traffic of this process so far.
  *
- * @param allocated bytes, by all threads that are there
+ * @param allocated the bytes allocated by all threads that are still alive
  */
 record Meter(long cpuNanos, long allocated, long bytes, long packets) {
 

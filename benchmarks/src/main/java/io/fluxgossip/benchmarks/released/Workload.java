@@ -107,7 +107,7 @@ public final class Workload {
         return written + PADDING;
     }
 
-    /** Each by another node, when all nodes have the one before. */
+    /** Writes single updates on the nodes in rotation, each after all nodes hold the previous one. */
     private Meter singles(int count) {
         Meter before = Meter.now();
         for (int update = 0; update < count; update++) {
@@ -119,7 +119,7 @@ public final class Workload {
         return Meter.now().since(before);
     }
 
-    /** Until all nodes have the last one. */
+    /** Writes a burst on the first node, and waits until all nodes hold its last update. */
     private Meter burst() {
         Meter before = Meter.now();
         List<Map.Entry<String, String>> updates = new ArrayList<>(BURST);

@@ -1,6 +1,6 @@
 /**
- * This package compares the costs of this build with those of the last release: both run the same program in turn. It
- * depends on the package of the JVM.
+ * Compares the costs of this build with those of the last release, by running the same program with both in turn.
+ * Depends on {@code jvm}.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.released;

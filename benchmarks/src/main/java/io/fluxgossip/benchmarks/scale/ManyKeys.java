@@ -34,10 +34,10 @@ public final class ManyKeys {
     private long now = 1_767_225_600_000L;
 
     /**
-     * Something that was done to all keys, one after the other.
+     * The CPU time of one operation that is applied to all keys in sequence.
      *
-     * @param longestMillis of one input
-     * @param allMillis of all inputs together
+     * @param longestMillis the time of the slowest input
+     * @param allMillis the time of all inputs together
      */
     public record Row(int keys, String what, double longestMillis, double allMillis) {}
 
@@ -48,7 +48,7 @@ public final class ManyKeys {
         arm(core.open(now, topic, Replica.empty(topic, SELF)));
     }
 
-    /** From the first write until the last delete is forgotten; twice, since at first the JVM compiles. */
+    /** Measures all phases, from the first write until the tombstones are removed. The first run is a warm-up. */
     static List<Row> measure(int keys) {
         new ManyKeys(keys).measure();
         return new ManyKeys(keys).measure();
@@ -58,20 +58,20 @@ public final class ManyKeys {
         for (int i = 0; i < keys; i++) {
             write(i, 0);
         }
-        say("new keys");
+        addRow("new keys");
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < keys; i++) {
             write(random.nextInt(keys), 0);
         }
-        say("new values");
+        addRow("new values");
         for (int i = 0; i < keys; i++) {
             write(i, TTL.toMillis());
         }
-        say("values with a time to live");
+        addRow("values with a time to live");
         fireUntil(now + TTL.multipliedBy(2).toMillis());
-        say("their expiry, all at once");
+        addRow("their expiry, all at once");
         fireUntil(now + Duration.ofDays(2).toMillis());
-        say("until their tombstones are removed");
+        addRow("until their tombstones are removed");
         return rows;
     }
 
@@ -100,7 +100,7 @@ public final class ManyKeys {
         }
     }
 
-    private void say(String what) {
+    private void addRow(String what) {
         Work.Total total = work.take();
         rows.add(new Row(keys, what, total.longestMillis(), total.millis()));
     }

@@ -24,10 +24,10 @@ public final class ManyNodes implements Observer {
     private long bytes;
 
     /**
-     * The work of one node in a second.
+     * The cost of one idle node per second.
      *
-     * @param bytes of the messages that it sends, without TCP headers
-     * @param opened connections
+     * @param bytes the size of the messages that it sends, without TCP headers
+     * @param opened the number of connections that it opens
      */
     public record Row(int nodes, double bytes, double opened, double micros) {}
 

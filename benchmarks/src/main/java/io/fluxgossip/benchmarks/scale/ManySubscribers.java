@@ -19,9 +19,9 @@ public final class ManySubscribers {
     private static final int TURNS = 11;
 
     /**
-     * How many times as long a write takes next to subscribers of other keys or prefixes.
+     * The time of a write with subscribers of other keys or prefixes, as a multiple of that without subscribers.
      *
-     * @param what they subscribe to
+     * @param what the kind of subscription
      */
     public record OthersRow(int subscribers, String what, double times) {}
 
@@ -50,7 +50,7 @@ public final class ManySubscribers {
         return node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()));
     }
 
-    /** The median. */
+    /** Returns the median ratio of the write times of two topics, after as many warm-up turns as measured ones. */
     private static double times(Topic<String, String> topic, Topic<String, String> other) {
         double[] ratios = new double[TURNS];
         for (int turn = -TURNS; turn < TURNS; turn++) {

@@ -20,11 +20,11 @@ public final class ManyTopics {
     private final List<SimulatedNode> nodes = simulation.startAll(NODES);
 
     /**
-     * The work of one node.
+     * The cost of the topics for one node.
      *
-     * @param openBytes allocated to open one topic
-     * @param openMicros to open one topic
-     * @param idleMicros in a second in which nothing happens
+     * @param openBytes the bytes allocated to open one topic
+     * @param openMicros the CPU time to open one topic
+     * @param idleMicros the CPU time per second without writes
      */
     public record Row(Mode mode, int topics, double openBytes, double openMicros, double idleMicros) {}
 
@@ -32,7 +32,7 @@ public final class ManyTopics {
         this.topics = topics;
     }
 
-    /** Measures it twice, since at first the JVM compiles. */
+    /** Measures twice, and discards the first run as a warm-up. */
     static Row measure(Mode mode, int topics) {
         new ManyTopics(topics).measure(mode);
         return new ManyTopics(topics).measure(mode);

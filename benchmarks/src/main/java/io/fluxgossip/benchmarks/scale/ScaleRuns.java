@@ -25,7 +25,7 @@ public final class ScaleRuns {
         this.progress = progress;
     }
 
-    /** Rows of each kind, from the fewest to the most. */
+    /** The rows of each measurement, by ascending size. */
     public record Result(
             List<ManyNodes.Row> nodes,
             List<ManyTopics.Row> topics,

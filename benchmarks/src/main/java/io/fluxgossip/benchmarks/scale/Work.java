@@ -4,7 +4,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.Supplier;
 
-/** The processor time of this thread, without other processes and garbage collection. */
+/** Measures the CPU time and allocations of this thread, which exclude other processes and garbage collection. */
 final class Work {
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -14,7 +14,7 @@ final class Work {
     private long nanos;
     private long bytes;
 
-    /** The sum since this was last asked. */
+    /** The longest and the total CPU time, and the allocated bytes, since the last call of {@link #take}. */
     record Total(double longestMillis, double millis, long bytes) {}
 
     <T> T measure(Supplier<T> piece) {

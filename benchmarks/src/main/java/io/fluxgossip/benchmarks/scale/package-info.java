@@ -1,4 +1,7 @@
-/** This package is what one thing costs a node that holds many others. It depends on no other package here. */
+/**
+ * Measures how the cost of one key, topic, member or subscriber grows with their number. Depends on no other package of
+ * this module.
+ */
 @NullMarked
 package io.fluxgossip.benchmarks.scale;
 

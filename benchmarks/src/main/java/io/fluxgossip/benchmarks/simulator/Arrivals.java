@@ -13,22 +13,22 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The times at which updates arrive, and how they have travelled. */
+/** Records when each update reaches each node, and whether by a push or by repair. */
 final class Arrivals {
 
     private record Arrival(long millis, boolean repaired) {}
 
     private final List<Arrival> arrivals = new ArrayList<>();
 
-    /** Pushes that an answer has shown to be wanted. */
+    /** Pushes that were sent in response to an answer, and so count as repair. */
     private final Set<Message> repairs = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable Version awaited;
     private long writtenMillis;
     private int missing;
 
-    /** What the node whose turn it is has just heard; null if it is no notice. */
-    private Message.@Nullable Notice heard;
+    /** The notice that a core is handling; null during any other input. */
+    private Message.@Nullable Notice currentNotice;
 
     private boolean answered;
 
@@ -54,7 +54,7 @@ final class Arrivals {
     }
 
     void arrived(Message.Notice notice) {
-        heard = notice;
+        currentNotice = notice;
     }
 
     void answered() {
@@ -62,16 +62,16 @@ final class Arrivals {
     }
 
     void stepped() {
-        heard = null;
+        currentNotice = null;
         answered = false;
     }
 
-    /** At another node than the writer. */
+    /** Records an arrival if the change is the awaited write, on a node other than its writer. */
     void changed(NodeId node, Effect.Changed changed, Duration now) {
         boolean elsewhere = awaited != null && !awaited.origin().equals(node);
         if (elsewhere && changed.updates().stream().anyMatch(update -> update.isOf(awaited))) {
             missing--;
-            boolean pushed = heard instanceof Message.Push push && !repairs.contains(push);
+            boolean pushed = currentNotice instanceof Message.Push push && !repairs.contains(push);
             arrivals.add(new Arrival(now.toMillis() - writtenMillis, !pushed));
         }
     }

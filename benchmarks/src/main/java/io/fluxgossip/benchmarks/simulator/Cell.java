@@ -12,25 +12,25 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * The difference between two nodes at the beginning of a measurement.
+ * The initial difference between two nodes: one row of the {@link Matrix}.
  *
- * @param origins nodes that have written, all known to both unless all is missing
- * @param keys entries that count; a key has 9 bytes and a value 64
- * @param missing the newest so many of them are missing; {@code keys} for all
- * @param overlap where they are missing
+ * @param origins the number of writers; both nodes know all of them, unless all keys are missing
+ * @param keys the number of current entries; a key has 9 bytes and a value 64
+ * @param missing the number of the newest entries that are missing; {@code keys} for all
+ * @param overlap which of the nodes lack them
  */
 public record Cell(int origins, int keys, int missing, Overlap overlap) {
 
-    /** A day before simulated time begins, by when all writes are over. */
+    /** Timestamp of the first write. It is a day before simulated time begins, so all writes lie in the past. */
     private static final long FIRST_WRITE = 1_767_139_200_000L << Version.COUNTER_BITS;
 
     private static final Bytes VALUE = Bytes.utf8("v".repeat(64));
 
-    /** Where something is missing. */
+    /** Which of the two nodes lack entries. */
     public enum Overlap {
-        /** One of the two holds all. */
+        /** The first node holds all entries. */
         ONE_SIDE,
-        /** Each lacks what half of the origins wrote and the other has. */
+        /** Each node lacks the missing entries of half of the origins, which the other node holds. */
         BOTH_SIDES
     }
 
@@ -55,17 +55,17 @@ public record Cell(int origins, int keys, int missing, Overlap overlap) {
         return cells;
     }
 
-    /** What the first of the two holds. */
+    /** Returns the entries of the first node. */
     Delta first() {
         return held(origin -> overlap == Overlap.ONE_SIDE || origin % 2 == 0);
     }
 
-    /** What the second holds. */
+    /** Returns the entries of the second node. */
     Delta second() {
         return held(origin -> overlap == Overlap.BOTH_SIDES && origin % 2 == 1);
     }
 
-    /** What was written, but for what is missing of the origins that are not held in full. */
+    /** Returns all entries of the selected origins, and those of the other origins without the missing ones. */
     private Delta held(IntPredicate inFull) {
         List<Run> runs = new ArrayList<>();
         for (int origin = 0; origin < origins; origin++) {
@@ -77,7 +77,10 @@ public record Cell(int origins, int keys, int missing, Overlap overlap) {
         return new Delta(runs);
     }
 
-    /** Each origin has written once what counts no longer, and then in turns; nothing, if all is missing. */
+    /**
+     * Returns the history of one origin, up to the key {@code below}. Each origin begins with a superseded write, and
+     * then the origins write the keys in rotation. The history is empty if {@code below} is 0.
+     */
     private Run run(int origin, int below) {
         NodeId id = new NodeId(String.format("origin-%04d", origin), 1);
         List<Entry> entries = new ArrayList<>();

@@ -29,16 +29,12 @@ public final class Growth {
     private static final long SEED = 1;
     private static final int IDLE_NODES = 10_000;
 
-    private final int most;
+    private final int maxNodes;
     private final PrintWriter progress;
 
-    /**
-     * Measures sizes of clusters up to this one.
-     *
-     * @param most nodes, where it ends
-     */
-    public Growth(int most, PrintWriter progress) {
-        this.most = most;
+    /** Prepares a measurement of the cluster sizes up to {@code maxNodes}. */
+    public Growth(int maxNodes, PrintWriter progress) {
+        this.maxNodes = maxNodes;
         this.progress = progress;
     }
 
@@ -46,14 +42,14 @@ public final class Growth {
     public record Row(int nodes, int runs, Convergence rumor, Convergence exchange) {
 
         /**
-         * Rounds until all have it if everyone who has it tells {@code FANOUT} others in each (Pittel, SIAM J. Appl.
-         * Math. 1987).
+         * Returns the rounds until all nodes have the update, if each node that has it pushes it to {@code FANOUT}
+         * others per round (Pittel, SIAM J. Appl. Math. 1987).
          */
         public double pittel() {
             return Math.log(nodes) / Math.log(1 + FANOUT) + Math.log(nodes) / FANOUT;
         }
 
-        /** Rounds until all but one in ten thousand have it. */
+        /** Returns the rounds until 99.99 % of the nodes have the update, by the logistic formula. */
         public int logistic() {
             return new LogisticModel(nodes, FANOUT, 0, 0, INTERVAL).curve().size() - 1;
         }
@@ -77,7 +73,7 @@ public final class Growth {
     public List<Row> measure() {
         List<Row> rows = new ArrayList<>();
         for (Size size : sizes()) {
-            if (size.nodes() <= most) {
+            if (size.nodes() <= maxNodes) {
                 rows.add(new Row(
                         size.nodes(), size.runs(), run(rumor(size.nodes()), size), run(exchange(size.nodes()), size)));
             }
@@ -110,7 +106,7 @@ public final class Growth {
         long begin = System.nanoTime();
         Convergence convergence = experiment.run(size.runs(), SEED, workers, WireSize::bytesOf, done -> {});
         double seconds = (System.nanoTime() - begin) / 1e9;
-        say(
+        print(
                 "%,d nodes, %s, %d runs: %.2f rounds; %.1f s, %,.0f events a second with %d threads",
                 size.nodes(),
                 experiment.topic().mode().pushes() ? "rumors" : "exchanges",
@@ -122,7 +118,7 @@ public final class Growth {
         return convergence;
     }
 
-    /** What a node takes that has nothing to do: the heap with many of them less that without. */
+    /** Prints the heap of one idle simulated node, averaged over 10,000 of them. */
     public void sayBytesOfAnIdleNode() {
         long before = Heap.reachableBytes();
         Simulation simulation = new Simulation(SEED);
@@ -133,12 +129,12 @@ public final class Growth {
                         .toList(),
                 topic);
         long after = Heap.reachableBytes();
-        say(
+        print(
                 "%,d bytes for each of %,d nodes",
                 (after - before) / IDLE_NODES, simulation.living().size());
     }
 
-    private void say(String format, Object... arguments) {
+    private void print(String format, Object... arguments) {
         progress.println(String.format(Locale.ROOT, format, arguments));
         progress.flush();
     }

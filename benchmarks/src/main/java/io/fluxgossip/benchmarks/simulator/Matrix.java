@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 /** The cost for two nodes to find their difference and become equal, for each form of digest. */
 public final class Matrix {
 
-    /** In half of them the one that holds more asks first. */
+    /** Number of runs that are averaged. In half of them, the node that holds more starts the exchange. */
     private static final int SEEDS = 4;
 
     private final List<Cell> cells;
@@ -19,7 +19,7 @@ public final class Matrix {
     /**
      * Measures these cells.
      *
-     * @param done is told each row, in any order
+     * @param done receives each row, in any order
      */
     public Matrix(List<Cell> cells, Consumer<Row> done) {
         this.cells = cells;
@@ -27,13 +27,13 @@ public final class Matrix {
     }
 
     /**
-     * The mean bytes of each way.
+     * The mean cost of each form of digest for one cell.
      *
-     * @param bytes of all messages, both ways
+     * @param bytes the size of all messages in both directions
      */
     public record Row(Cell cell, Map<Reconciliation, Long> bytes) {
 
-        /** The best form but {@link Reconciliation#auto()}. */
+        /** Returns the cheapest form other than {@link Reconciliation#auto()}. */
         public Reconciliation best() {
             return bytes.keySet().stream()
                     .filter(form -> form != Reconciliation.auto())
@@ -45,7 +45,7 @@ public final class Matrix {
             return bytes.getOrDefault(form, 0L);
         }
 
-        /** The most that the default may cost: 1.3 times the best, and 64 bytes. */
+        /** The most that the default may cost: 1.3 times the best form plus 64 bytes. */
         public long bound() {
             return bytesOf(best()) * 13 / 10 + 64;
         }

@@ -36,15 +36,18 @@ final class Meeting implements Observer {
         bytes += WireSize.bytesOf(message);
     }
 
-    /** Bytes of all messages, both ways; where nothing is missing, those of one exchange. */
+    /**
+     * Returns the bytes sent in both directions until the nodes are equal, or those of one exchange if they are
+     * already.
+     */
     long bytes() {
         SimulatedNode first = simulation.start("first", topic);
         SimulatedNode second = simulation.start("second", topic);
         SimulatedNode writer = simulation.start("writer", topic);
         simulation.crash(writer.id().name());
         simulation.advance(INTERVAL.multipliedBy(10));
-        tell(first, cell.first(), writer);
-        tell(second, cell.second(), writer);
+        load(first, cell.first(), writer);
+        load(second, cell.second(), writer);
         bytes = 0;
         if (areEqual(first, second) != (cell.missing() == 0)) {
             throw new IllegalStateException("the two do not differ as they should: " + cell);
@@ -60,7 +63,7 @@ final class Meeting implements Observer {
         return bytes;
     }
 
-    private static void tell(SimulatedNode node, Delta held, SimulatedNode writer) {
+    private static void load(SimulatedNode node, Delta held, SimulatedNode writer) {
         node.deliver(new Message.State(TOPIC, held, Delta.EMPTY, true), writer);
     }
 

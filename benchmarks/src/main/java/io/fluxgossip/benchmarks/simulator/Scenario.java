@@ -10,32 +10,32 @@ import java.util.List;
  *
  * @param strategy as {@link Dissemination#parse} reads it
  * @param loss chance that a message is lost
- * @param course how long it is looked at
+ * @param course the length of each phase
  */
 public record Scenario(String strategy, int nodes, double loss, Course course) {
 
-    /** Those that send to every neighbour whatever it costs, or walk all around: not for large clusters. */
-    private static final List<String> FOR_FEW = List.of("flood(full)", "flood(ring)");
+    /** Strategies that are too costly or too slow for large clusters. */
+    private static final List<String> FOR_SMALL_CLUSTERS = List.of("flood(full)", "flood(ring)");
 
     private static final List<String> FOR_ALL =
             List.of("flood(grid)", "flood(tree4)", "flood(random5)", "direct", "rumor", "tree", "auto");
 
     private static final List<String> IN_MANUAL = List.of("flood(tree4)", "flood(random5)", "direct", "tree");
 
-    private static final int MOST_FOR_FEW = 100;
+    private static final int MAX_SMALL_CLUSTER = 100;
 
     private static final List<Double> LOSSES = List.of(0.0, 0.1);
 
-    /** Those with trees in them, which settle over some updates. */
-    private static final List<String> SETTLING = List.of("tree", "auto");
+    /** Strategies that build a tree, which takes several updates to form. */
+    private static final List<String> WITH_TREE = List.of("tree", "auto");
 
     /**
-     * What a cluster goes through.
+     * The length of each phase of a measurement.
      *
-     * @param settling before anything is counted
-     * @param idle the time for which it is watched while nothing is written
-     * @param warmUp updates that are not counted where there may be a tree; one where there is none
-     * @param updates those that are counted
+     * @param settling the time before anything is counted
+     * @param idle the time for which idle traffic is counted
+     * @param warmUp the number of unmeasured updates for a strategy with a tree; other strategies have one
+     * @param updates the number of measured updates
      */
     public record Course(Duration settling, Duration idle, int warmUp, int updates) {
 
@@ -49,7 +49,7 @@ public record Scenario(String strategy, int nodes, double loss, Course course) {
     }
 
     int warmUp() {
-        return SETTLING.contains(strategy) ? course.warmUp() : 1;
+        return WITH_TREE.contains(strategy) ? course.warmUp() : 1;
     }
 
     /** Returns the scenarios of the manual, which leaves out the strategies that are only of use in experiments. */
@@ -63,13 +63,13 @@ public record Scenario(String strategy, int nodes, double loss, Course course) {
                 .toList();
     }
 
-    /** Those of ten nodes, in a hurry. */
+    /** Returns short scenarios with ten nodes. */
     public static List<Scenario> few() {
         return of(10, Course.seconds(5, 10, 2, 5));
     }
 
     private static List<Scenario> of(int nodes, Course course) {
-        List<String> strategies = new ArrayList<>(nodes <= MOST_FOR_FEW ? FOR_FEW : List.of());
+        List<String> strategies = new ArrayList<>(nodes <= MAX_SMALL_CLUSTER ? FOR_SMALL_CLUSTERS : List.of());
         strategies.addAll(FOR_ALL);
         return LOSSES.stream()
                 .flatMap(loss -> strategies.stream().map(strategy -> new Scenario(strategy, nodes, loss, course)))

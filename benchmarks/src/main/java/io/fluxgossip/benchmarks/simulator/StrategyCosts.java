@@ -22,7 +22,7 @@ public final class StrategyCosts {
         this.progress = progress;
     }
 
-    /** One for each scenario, in their order. The last, which are the largest, are begun first. */
+    /** Returns the cost of each scenario, in their order. Starts with the last ones, which are the largest. */
     public List<Cost> measure() {
         ExecutorService workers =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());

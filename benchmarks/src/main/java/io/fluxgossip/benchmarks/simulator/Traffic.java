@@ -13,7 +13,7 @@ final class Traffic {
     private long bytes;
     private long digestBytes;
 
-    /** What was sent up to a moment, or between two. */
+    /** The traffic up to a moment, or between two moments. */
     record Count(long messages, long payloads, long bytes, long digestBytes) {
 
         Count since(Count before) {
@@ -56,7 +56,7 @@ final class Traffic {
         digestBytes += digest ? size : 0;
     }
 
-    /** Whether this is said because of an update, and not because a second has passed. */
+    /** Returns whether an update has caused the message, as opposed to a periodic exchange or probe. */
     static boolean isAboutAnUpdate(Message message) {
         if (message instanceof Message.Exchange exchange) {
             return !exchange.requests().stream().allMatch(DigestRequest.Compare.class::isInstance);

@@ -17,25 +17,28 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** A scenario in the simulator: one cluster, with one update at a time. */
+/** Measures one scenario in the simulator, with one update at a time. */
 final class Trial implements Observer {
 
     private static final Duration LATENCY = Duration.ofMillis(100);
 
-    /** TCP's handshake and the first question with its answer: two round trips. */
+    /** Time to open a connection: one round trip for TCP's handshake, and one for the hello. */
     private static final Duration CONNECTING = LATENCY.multipliedBy(4);
 
     private static final long SEED = 1;
     private static final String TOPIC = "topic";
 
-    /** Nothing takes that long. */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    /** Simulated time after which a phase fails. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** An update is over when nothing was said about it for so long: longer than what comes last waits. */
+    /**
+     * Time without messages about an update after which it has ended. It exceeds the longest delay before such a
+     * message.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    /** Nobody waits for the end of an update that has taken so many messages a node. */
-    private static final int ENDLESS = 400;
+    /** Number of messages per node after which an update counts as endless, and the measurement stops. */
+    private static final int MAX_MESSAGES_PER_NODE = 400;
 
     private static final String VALUE = "v".repeat(64);
 
@@ -44,7 +47,7 @@ final class Trial implements Observer {
     private final RandomGenerator random = simulation.randomForScenario();
     private final Traffic traffic = new Traffic();
     private final Arrivals arrivals = new Arrivals();
-    private Duration lastSaid = Duration.ZERO;
+    private Duration lastUpdateMessage = Duration.ZERO;
     private Traffic.Count before = traffic.count();
     private Duration begin = Duration.ZERO;
     private int updates;
@@ -78,7 +81,7 @@ final class Trial implements Observer {
         updates = 0;
     }
 
-    /** Each node has written once, and all hold all that before anything is pushed. */
+    /** Starts the nodes in async mode with one write each, and switches to sync mode when all are equal. */
     private void start() {
         TopicConfig topic = TopicConfig.of(TOPIC)
                 .withMode(Mode.async(Mode.DEFAULT_INTERVAL))
@@ -88,7 +91,7 @@ final class Trial implements Observer {
         }
         while (!simulation.isEqual(TOPIC)) {
             simulation.advance(Mode.DEFAULT_INTERVAL);
-            check(simulation.time().compareTo(LONGEST) < 0, "the nodes are not equal");
+            check(simulation.time().compareTo(TIMEOUT) < 0, "the nodes are not equal");
         }
         simulation.living().forEach(node -> node.switchTo(TOPIC, Mode.sync(), Scope.LOCAL));
     }
@@ -105,13 +108,13 @@ final class Trial implements Observer {
         return traffic.count().since(before);
     }
 
-    /** Ends early if an update does not end: it would be in the way of the next. */
+    /** Writes updates one at a time. Stops after an endless one, whose traffic would distort the next. */
     private void update(int times) {
         List<SimulatedNode> nodes = simulation.living();
         for (int i = 0; i < times && !endless; i++) {
             write(nodes.get(random.nextInt(nodes.size())));
-            check(simulation.runUntil(arrivals::areComplete, LONGEST), "an update has not come to all");
-            check(simulation.runUntil(() -> isOver() || isEndless(), LONGEST), "an update has not ended");
+            check(simulation.runUntil(arrivals::areComplete, TIMEOUT), "an update has not reached all nodes");
+            check(simulation.runUntil(() -> isSilent() || isEndless(), TIMEOUT), "an update has not ended");
             endless = isEndless();
             updates++;
         }
@@ -119,7 +122,7 @@ final class Trial implements Observer {
 
     private void check(boolean inTime, String what) {
         if (!inTime) {
-            throw new IllegalStateException(what + " after " + LONGEST + ": " + scenario);
+            throw new IllegalStateException(what + " after " + TIMEOUT + ": " + scenario);
         }
     }
 
@@ -128,12 +131,12 @@ final class Trial implements Observer {
         node.put(TOPIC, String.format(Locale.ROOT, "key-%05d", keys++), VALUE);
     }
 
-    private boolean isOver() {
-        return simulation.time().minus(lastSaid).compareTo(SILENCE) >= 0;
+    private boolean isSilent() {
+        return simulation.time().minus(lastUpdateMessage).compareTo(SILENCE) >= 0;
     }
 
     private boolean isEndless() {
-        return traffic.count().messages() - messagesBefore > (long) ENDLESS * scenario.nodes();
+        return traffic.count().messages() - messagesBefore > (long) MAX_MESSAGES_PER_NODE * scenario.nodes();
     }
 
     private Cost cost(Traffic.Count idle) {
@@ -166,7 +169,7 @@ final class Trial implements Observer {
         traffic.sent(message);
         arrivals.sent(message);
         if (Traffic.isAboutAnUpdate(message)) {
-            lastSaid = simulation.time();
+            lastUpdateMessage = simulation.time();
         }
     }
 

@@ -41,23 +41,23 @@ public final class ZoneFailure implements Observer {
     /** Bytes that each node outside of the zone has sent since that failed. */
     private final Map<NodeId, Long> sent = new HashMap<>();
 
-    /** Pairs of a node outside of the zone and one within it that it still takes to be there. */
+    /** Number of pairs of a node outside of the zone and a failed node that it still considers present. */
     private long unnoticed;
 
     /** How a zone fails. */
     public enum Kind {
         /** All processes end, and their machines refuse connections. */
         PROCESSES_END,
-        /** Nothing comes from the zone any more, and nothing arrives there. */
+        /** The network drops all messages from and to the zone. */
         UNREACHABLE
     }
 
     /**
-     * What was found.
+     * The result of one failure.
      *
-     * @param failed nodes in the zone that failed
-     * @param agreed time until all others knew that
-     * @param bytes that each of the others sent until then
+     * @param failed the number of nodes in the failed zone
+     * @param agreed the time until all other nodes had declared them failed
+     * @param bytes the bytes that each of the other nodes sent until then
      */
     public record Row(int nodes, Kind kind, int failed, Duration agreed, LongSummaryStatistics bytes) {}
 

@@ -1,6 +1,6 @@
 /**
- * This package measures in the simulator, so that figures are the same on every machine: what a strategy, a form of
- * digest and a larger cluster cost. It depends on the package of the JVM alone.
+ * Measurements in the simulator, whose figures are the same on every machine: the costs of strategies, forms of digest
+ * and large clusters. Depends on {@code jvm} only.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.simulator;

@@ -62,7 +62,7 @@ public final class CostTables {
         return count < 99.95 ? places(1, count) : rounded(count);
     }
 
-    /** Without a fraction, since they are not many. */
+    /** Formats a size, without decimals below 1 kB. */
     private static String bytes(double bytes) {
         return bytes < 999.5 ? rounded(bytes) + " B" : NumberText.bytes(bytes);
     }

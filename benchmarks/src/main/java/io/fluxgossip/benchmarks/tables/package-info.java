@@ -1,6 +1,6 @@
 /**
- * This package writes what was measured: a class of Markdown tables for each command, and the page that the command
- * {@code report} puts together. It depends on what is measured and on the charts, never on the commands.
+ * Formats results as Markdown tables, and assembles the page of the command {@code report}. Depends on the measurements
+ * and the charts, never on the commands.
  */
 @NullMarked
 package io.fluxgossip.benchmarks.tables;
