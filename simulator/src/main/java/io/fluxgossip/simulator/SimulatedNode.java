@@ -73,7 +73,7 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
     /** The number of the current connection to each peer. Messages of an older connection are dropped. */
     private final Map<NodeId, Long> connections = new HashMap<>();
 
-    /** When each connection last carried something, if idle connections vanish. */
+    /** The time of the last message on each connection. Used only if idle connections are dropped. */
     private final Map<NodeId, Long> usedMicros = new HashMap<>();
 
     private final Exchanges exchanges;

@@ -67,7 +67,7 @@ final class VirtualWorld {
         this.failures = failures;
     }
 
-    /** From here on no exchange is sent, not even the first one on a new connection. */
+    /** Disables all further exchanges, including the first one on a new connection. */
     void endExchanges() {
         hasExchanges = false;
     }
