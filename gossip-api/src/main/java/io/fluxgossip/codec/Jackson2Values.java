@@ -42,7 +42,7 @@ final class Jackson2Values {
                 });
     }
 
-    /** Writes dates whatever their annotations say, as commit 2cb75d5 did. Keys may be stored in that form. */
+    /** Writes dates whatever their annotations say, as its first release did. Keys may be stored in that form. */
     static SimpleModule asInFirstRelease() {
         return new SimpleModule()
                 .addSerializer(Locale.class, writtenAs(Locale::toLanguageTag))

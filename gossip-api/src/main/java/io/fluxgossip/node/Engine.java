@@ -23,6 +23,7 @@ import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
@@ -222,9 +223,10 @@ public final class Engine implements Transport.Host {
     /** Returns the state with which this node starts: joined if it founds the cluster, and joining otherwise. */
     private MemberState initialMemberState(Address own) {
         String address = advertisedAddress(own);
-        return settings.beginsClusterAtOnce()
+        MemberState state = settings.beginsClusterAtOnce()
                 ? MemberState.of(id(), address, settings.tags())
                 : MemberState.joining(id(), address, settings.tags());
+        return state.announcing(Capabilities.OWN.bits());
     }
 
     public Loop loop() {

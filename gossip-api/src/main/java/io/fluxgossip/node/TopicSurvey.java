@@ -10,12 +10,13 @@ import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.DroppedErrors;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.protocol.context.Baselines;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Summary;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -75,8 +76,8 @@ final class TopicSurvey {
                 .retryWhen(Retry.fixedDelay(2, RETRY_PAUSE).scheduler(loop.timers()))
                 .timeout(ANSWER_TIMEOUT, loop.timers())
                 .contextWrite(DroppedErrors.logAtDebugLevel())
-                .map(answer -> Optional.ofNullable(answer.topics())
-                        .orElseThrow(UnsupportedOperationException::new)
-                        .topics());
+                .flatMap(answer -> Baselines.cannotListTopics(answer)
+                        ? Mono.error(new UnsupportedOperationException())
+                        : Mono.just(Objects.requireNonNull(answer.topics()).topics()));
     }
 }

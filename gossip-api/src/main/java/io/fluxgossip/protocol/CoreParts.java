@@ -88,10 +88,10 @@ final class CoreParts {
         DivergenceRepairs repairs = new DivergenceRepairs(context);
 
         // Which members hold a write
-        ReceiptRouter routes = new ReceiptRouter(context, peers, links, outbox);
+        ReceiptRouter routes = new ReceiptRouter(context, peers, nodes, links, outbox);
         WriteTransfer transfer = new LackingWrites(context, peers, syncs, repairs, outbox);
         receipts = new ReceiptRequester(context, topics, outbox, routes);
-        inquiries = new StateInquiries(context, peers, links, routes, transfer, roundTrips);
+        inquiries = new StateInquiries(context, peers, nodes, links, routes, transfer, roundTrips);
         receiptExchange = new ReceiptDispatcher(
                 receipts, inquiries, new ReceiptResponder(context, topics, links, outbox), routes);
         agreement = new AgreementTracker(context, links);

@@ -18,7 +18,7 @@ import java.util.Map;
  * {@link PushTree} in larger ones. Pending pushes belong to the connections, so none is lost when the choice
  * changes.
  *
- * <p>Members may choose differently: older nodes (commit c2d4ab5) use the tree from 17 members on. A message with
+ * <p>Members may choose differently, because of their settings or their version. A message with
  * a hop count above 0 was sent along the tree. It is therefore handled by the tree, even on a node that pushes
  * its own writes directly.
  */

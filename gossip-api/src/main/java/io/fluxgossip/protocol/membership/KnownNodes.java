@@ -1,10 +1,13 @@
 package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.Baselines;
+import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.message.MemberState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ public final class KnownNodes {
     private static final int MAX_PENDING = 1_024;
 
     private final MemberTable table;
+    private final Baselines baselines = new Baselines();
     private final Map<NodeId, MemberState> pending = new LinkedHashMap<>();
 
     public KnownNodes(NodeId self) {
@@ -48,5 +52,23 @@ public final class KnownNodes {
     /** Whether a node is pending or in the table, so that it may be dialled even if it is not a present member. */
     public boolean contains(NodeId node) {
         return pending.containsKey(node) || table.get(node) != null;
+    }
+
+    public Baselines baselines() {
+        return baselines;
+    }
+
+    /** Returns what a member supports. A simulation without membership has nodes of this version only. */
+    public Capabilities capabilitiesOf(NodeId member) {
+        Row row = table.get(member);
+        return row == null ? Capabilities.OWN : baselines.capabilitiesOf(row.memberState());
+    }
+
+    /** Returns whether all present members have a capability. Observers are ignored. */
+    public boolean allMembers(Predicate<Capabilities> capability) {
+        return table.all().stream()
+                .map(Row::memberState)
+                .filter(member -> member.isPresent() && !member.isObserver())
+                .allMatch(member -> capability.test(baselines.capabilitiesOf(member)));
     }
 }

@@ -152,7 +152,7 @@ final class MemberGossip {
         Row row = table.get(peer);
         MemberState self = local.memberState();
         if (row != null && self != null) {
-            // Nodes of earlier versions count observers, so their number is used only if the tables differ.
+            // Not every version leaves observers out, so the reported size is used only if the tables differ.
             boolean areTablesEqual = memberUpdates.fingerprint() == fingerprint(self);
             row.setReportedClusterSize(areTablesEqual ? table.clusterSize(self) : memberUpdates.size());
             row.setMismatchMillis(areTablesEqual ? 0 : context.nowMillis());
@@ -197,6 +197,7 @@ final class MemberGossip {
             receiveAboutSelf(peer, received);
             return;
         }
+        table.learnCapabilities(received);
         MemberState claim = table.downgradeHearsay(received);
         Row row = table.getByName(claim.member().name());
         boolean isFirstHand = claim.member().equals(peer) && claim.by().equals(peer);

@@ -305,7 +305,7 @@ final class MemberTable {
             row.deliveredIncarnation = -1;
             row.lastSignOfLifeMillis = 0;
         }
-        row.memberState = next;
+        row.memberState = hasRestarted ? next : next.announcing(before.capabilities());
         row.sinceMillis = nowMillis;
         recordAccuser(row, next);
         addToTotals(next, 1);
@@ -316,6 +316,16 @@ final class MemberTable {
         if (claim.state() == MemberStatus.SUSPECTED) {
             row.accusers.add(claim.by());
         }
+    }
+
+    /** Adopts the capabilities in any claim about a run, however old. Returns whether they were unknown. */
+    boolean learnCapabilities(MemberState claim) {
+        Row row = get(claim.member());
+        if (row == null || (claim.capabilities() & ~row.memberState.capabilities()) == 0) {
+            return false;
+        }
+        row.memberState = row.memberState.announcing(claim.capabilities());
+        return true;
     }
 
     /**

@@ -25,6 +25,8 @@ import java.util.TreeMap;
  * @param tags the metadata that the member publishes about itself, at most {@value #MAX_TAG_BYTES} bytes of UTF-8 in
  *     all
  * @param phase whether the member is joining, has joined, or is leaving
+ * @param capabilities a bit for each optional part of the protocol that this run of the member supports; 0 if it has
+ *     announced none, or a node that does not know this component has forwarded the report
  */
 public record MemberState(
         NodeId member,
@@ -33,7 +35,8 @@ public record MemberState(
         NodeId by,
         String address,
         Map<String, String> tags,
-        Phase phase) {
+        Phase phase,
+        long capabilities) {
 
     /** The stage of a member's lifecycle, as the member itself announces it. */
     public enum Phase {
@@ -51,7 +54,7 @@ public record MemberState(
     /** Maximum size of all keys and values of the tags together, in bytes of UTF-8. */
     public static final int MAX_TAG_BYTES = 1_024;
 
-    /** The tag that marks an observer. A tag is used because nodes of earlier versions forward it. */
+    /** The tag that marks an observer. It is a tag because every version of the library forwards tags. */
     public static final String OBSERVER_TAG = "$observer";
 
     /** The highest plausible generation or incarnation. Up to it, their sum leaves room for a refutation. */
@@ -80,6 +83,18 @@ public record MemberState(
         }
     }
 
+    /** Creates a state without capabilities. */
+    public MemberState(
+            NodeId member,
+            long incarnation,
+            MemberStatus state,
+            NodeId by,
+            String address,
+            Map<String, String> tags,
+            Phase phase) {
+        this(member, incarnation, state, by, address, tags, phase, 0);
+    }
+
     /** Creates the state of a member in the phase {@link Phase#JOINED}. */
     public MemberState(
             NodeId member, long incarnation, MemberStatus state, NodeId by, String address, Map<String, String> tags) {
@@ -98,7 +113,7 @@ public record MemberState(
 
     /** Returns the state with which the member announces another phase. It has the next incarnation. */
     public MemberState in(Phase next) {
-        return new MemberState(member, nextIncarnation(incarnation), state, by, address, tags, next);
+        return new MemberState(member, nextIncarnation(incarnation), state, by, address, tags, next, capabilities);
     }
 
     /** Whether the node is an observer, which members neither count nor wait for. */
@@ -111,17 +126,24 @@ public record MemberState(
         return phase == Phase.JOINING;
     }
 
-    /**
-     * Whether two states are equal except for their {@link #phase}, which nodes of earlier versions drop when they
-     * forward a state.
-     */
+    /** Whether two states are equal except for phase and capabilities, which not all nodes forward. */
     public boolean saysSameAs(MemberState other) {
-        return new MemberState(member, incarnation, state, by, address, tags, other.phase).equals(other);
+        return new MemberState(member, incarnation, state, by, address, tags, other.phase, other.capabilities)
+                .equals(other);
+    }
+
+    /**
+     * Returns this state with further capabilities.
+     *
+     * @since 0.1.0
+     */
+    public MemberState announcing(long bits) {
+        return new MemberState(member, incarnation, state, by, address, tags, phase, capabilities | bits);
     }
 
     /** Returns the state with which {@code reporter} reports another status of this member, in the same incarnation. */
     public MemberState as(MemberStatus status, NodeId reporter) {
-        return new MemberState(member, incarnation, status, reporter, address, tags, phase);
+        return new MemberState(member, incarnation, status, reporter, address, tags, phase, capabilities);
     }
 
     /**
@@ -130,17 +152,18 @@ public record MemberState(
      */
     public MemberState refuting(MemberState other) {
         long refuted = Math.max(incarnation, other.rank() - member.generation());
-        return new MemberState(member, nextIncarnation(refuted), MemberStatus.ALIVE, member, address, tags, phase);
+        return new MemberState(
+                member, nextIncarnation(refuted), MemberStatus.ALIVE, member, address, tags, phase, capabilities);
     }
 
     /** Returns the state with which the member announces another address. It has the next incarnation. */
     public MemberState at(String newAddress) {
-        return new MemberState(member, nextIncarnation(incarnation), state, by, newAddress, tags, phase);
+        return new MemberState(member, nextIncarnation(incarnation), state, by, newAddress, tags, phase, capabilities);
     }
 
     /** Returns the state with which the member announces other tags. It has the next incarnation. */
     public MemberState tagged(Map<String, String> newTags) {
-        return new MemberState(member, nextIncarnation(incarnation), state, by, address, newTags, phase);
+        return new MemberState(member, nextIncarnation(incarnation), state, by, address, newTags, phase, capabilities);
     }
 
     /** Adds 1 without overflow, since a peer may have reported {@link Long#MAX_VALUE}. */

@@ -191,8 +191,8 @@ public sealed interface Message {
 
     /**
      * Asks a member whether it holds a history up to a timestamp, and the listed writes or newer ones of their keys.
-     * The member replies with {@link ReceiptAnswer}. Nodes of earlier versions (commits c2d4ab5 and 87228bc) read the
-     * first four components only.
+     * The member replies with {@link ReceiptAnswer}. A member that neither relays nor compares keys reads the first
+     * four components only.
      *
      * @param number identifies the request, 1 or more; its answers repeat it
      * @param origin the origin of the history; the requesting node if {@code upTo} is 0

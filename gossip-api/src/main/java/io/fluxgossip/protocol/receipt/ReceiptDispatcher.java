@@ -36,7 +36,7 @@ public final class ReceiptDispatcher {
         inquiries.onTopicClosedAt(peer, topic);
     }
 
-    /** Called with each answer to an exchange, which can confirm an inquiry to a member of an older version. */
+    /** Called with each answer to an exchange, which can confirm an inquiry that uses watermarks. */
     public void onExchangeAnswered(NodeId peer, List<DigestRequest> requests, Message.Answer answer) {
         inquiries.onExchangeAnswer(peer, requests, answer);
     }

@@ -9,15 +9,14 @@ import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
+import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -37,7 +36,7 @@ import java.util.TreeMap;
  */
 public final class ReceiptRouter {
 
-    /** Maximum number of forwarded requests that are remembered, and of peers that are known not to forward. */
+    /** Maximum number of forwarded requests that are remembered. */
     private static final int MAX_REMEMBERED = 4_096;
 
     /** Every third attempt uses the route that is not preferred. After it, the next relay is tried. */
@@ -45,22 +44,21 @@ public final class ReceiptRouter {
 
     private final CoreContext context;
     private final Peers peers;
+    private final KnownNodes nodes;
     private final ConnectionPool links;
     private final Outbox outbox;
 
     /** The requests that this node has forwarded as a relay, by the new number that it gave them. */
     private final Map<Long, ForwardedRequest> forwarded = new RecentMap<>(MAX_REMEMBERED);
 
-    /** Peers that run an earlier version of the library, and answer a request themselves instead of forwarding it. */
-    private final Set<NodeId> nonForwardingPeers = Collections.newSetFromMap(new RecentMap<>(MAX_REMEMBERED));
-
     private long lastNumber;
 
     private record ForwardedRequest(NodeId requester, long originalNumber, NodeId target) {}
 
-    public ReceiptRouter(CoreContext context, Peers peers, ConnectionPool links, Outbox outbox) {
+    public ReceiptRouter(CoreContext context, Peers peers, KnownNodes nodes, ConnectionPool links, Outbox outbox) {
         this.context = context;
         this.peers = peers;
+        this.nodes = nodes;
         this.links = links;
         this.outbox = outbox;
     }
@@ -102,7 +100,9 @@ public final class ReceiptRouter {
         long memberHash = Hashing.hash(member);
         NavigableMap<Long, NodeId> ranked = new TreeMap<>();
         for (NodeId peer : peers.all()) {
-            boolean canRelay = links.isConnected(peer) && !peer.equals(member) && !nonForwardingPeers.contains(peer);
+            boolean canRelay = links.isConnected(peer)
+                    && !peer.equals(member)
+                    && nodes.capabilitiesOf(peer).relays();
             if (canRelay && topic.mayRead(peer)) {
                 ranked.put(Hashing.hash(memberHash, Hashing.hash(peer)), peer);
             }
@@ -115,11 +115,6 @@ public final class ReceiptRouter {
         if (links.isConnected(peer)) {
             outbox.send(peer, answer);
         }
-    }
-
-    /** Stops using a peer as a relay, because it has answered a request that it should have forwarded. */
-    void excludeAsRelay(NodeId peer) {
-        nonForwardingPeers.add(peer);
     }
 
     /** Forwards a request if its target is a member, there is room, and both may read the topic; drops it otherwise. */

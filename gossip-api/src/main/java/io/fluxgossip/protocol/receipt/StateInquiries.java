@@ -11,6 +11,7 @@ import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
@@ -78,6 +79,7 @@ public final class StateInquiries {
 
     private final CoreContext context;
     private final Peers peers;
+    private final KnownNodes nodes;
     private final ConnectionPool links;
     private final ReceiptRouter router;
     private final WriteTransfer transfer;
@@ -98,12 +100,14 @@ public final class StateInquiries {
     public StateInquiries(
             CoreContext context,
             Peers peers,
+            KnownNodes nodes,
             ConnectionPool links,
             ReceiptRouter router,
             WriteTransfer transfer,
             RttEstimator answerTimes) {
         this.context = context;
         this.peers = peers;
+        this.nodes = nodes;
         this.links = links;
         this.router = router;
         this.transfer = transfer;
@@ -211,6 +215,7 @@ public final class StateInquiries {
         if (inquiry == null || !inquiry.sentTo.contains(peer)) {
             return;
         }
+        nodes.baselines().onReceiptAnswer(peer, inquiry.subject.member(), answer);
         boolean isFromMember = answer.relayed() || peer.equals(inquiry.subject.member());
         if (isFromMember) {
             inquiry.onAnswer(answer);
@@ -218,8 +223,7 @@ public final class StateInquiries {
                 onTopicOpenAt(inquiry.subject.member(), inquiry.subject.topic());
             }
         } else {
-            // The peer should have forwarded the request, but runs an earlier version and has answered for itself.
-            router.excludeAsRelay(peer);
+            // The peer does not relay, and has answered for itself.
             inquiry.sentTo.remove(peer);
             inquiry.attempts--;
             inquiry.sendRequest();
@@ -479,6 +483,11 @@ public final class StateInquiries {
                 }
             } else if (!topic.mayRead(subject.member())) {
                 awaitMember(requestedTicket, Receipt.FORBIDDEN);
+            } else if (!proof.usesWatermarks()
+                    && !nodes.capabilitiesOf(subject.member()).comparesKeys()) {
+                proof.switchToWatermarks();
+                report(requestedTicket, Receipt.BEHIND);
+                advance();
             } else if (proof.isFromAnotherReplica(answer)) {
                 report(requestedTicket, Receipt.NO_ANSWER);
                 restart();

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * target, or its key is in {@link #missingWrites} or has not been compared yet.
  *
  * <p>A proof by watermarks only shows that the target has reached the watermarks of the source. It is used for event
- * topics, and for members that run an earlier version of the library, which cannot compare keys.
+ * topics, and for members that cannot compare keys.
  */
 final class StateProof {
 
@@ -147,6 +147,16 @@ final class StateProof {
         missingWrites.clear();
         missingWatermarks.clear();
         begin();
+    }
+
+    boolean usesWatermarks() {
+        return usesWatermarks;
+    }
+
+    /** Begins again as a proof by watermarks, since the member cannot compare keys. */
+    void switchToWatermarks() {
+        usesWatermarks = true;
+        restart();
     }
 
     boolean isComplete() {
@@ -267,13 +277,7 @@ final class StateProof {
         if (findings == null && answer.receipt() != Receipt.HELD) {
             return;
         }
-        // Only a member that runs an earlier version answers HELD without findings about keys.
-        boolean mustSwitchToWatermarks = findings == null && !usesWatermarks;
-        if (mustSwitchToWatermarks) {
-            usesWatermarks = true;
-            restart();
-            return;
-        }
+
         hasAnswer = true;
         if (answer.receipt() == Receipt.HELD) {
             isCollectionAnswered = request.collection() != 0;

@@ -88,7 +88,7 @@ public final class Keyring {
     }
 
     /**
-     * Switches to the other form of the first key, after a peer has refused a proof. Older nodes (commit c2d4ab5) treat
+     * Switches to the other form of the first key, after a peer has refused a proof. Nodes of the first release treat
      * a byte order mark as part of the key, so they accept only one of the two forms.
      */
     void switchKeyForm() {

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes a {@link MemberState} in protobuf: a report about one member, with its status, address, tags and
- * phase. The name and generation of the reporting node are included only if it is not the member itself.
+ * Encodes and decodes a {@link MemberState} in protobuf: a report about one member, with its status, address, tags,
+ * phase and capabilities. The name and generation of the reporting node are included only if it is not the member
+ * itself.
  */
 final class MemberStateFormat {
 
@@ -24,6 +25,7 @@ final class MemberStateFormat {
     private static final int ADDRESS = 7 << Tags.SHIFT | Tags.LENGTH;
     private static final int TAGS = 8 << Tags.SHIFT | Tags.LENGTH;
     private static final int PHASE = 9 << Tags.SHIFT | Tags.VARINT;
+    private static final int CAPABILITIES = 10 << Tags.SHIFT | Tags.VARINT;
 
     // Fields of Tag
     private static final int KEY = 1 << Tags.SHIFT | Tags.LENGTH;
@@ -45,7 +47,7 @@ final class MemberStateFormat {
         for (Map.Entry<String, String> tag : memberState.tags().entrySet()) {
             out.nested(TAGS, tag, MemberStateFormat::writeTag);
         }
-        out.number(PHASE, wireNumber(memberState.phase()));
+        out.number(PHASE, wireNumber(memberState.phase())).number(CAPABILITIES, memberState.capabilities());
     }
 
     private static void writeTag(Map.Entry<String, String> tag, FieldWriter out) {
@@ -62,6 +64,7 @@ final class MemberStateFormat {
         String address = "";
         Map<String, String> tags = Map.of();
         Phase phase = Phase.JOINED;
+        long capabilities = 0;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case NAME -> name = in.name("name of a member", NodeId.MAX_NAME_BYTES);
@@ -75,6 +78,7 @@ final class MemberStateFormat {
                 case ADDRESS -> address = in.text("address of a member", MemberState.MAX_ADDRESS_BYTES);
                 case TAGS -> tags = withTag(tags, in);
                 case PHASE -> phase = readPhase(in);
+                case CAPABILITIES -> capabilities = in.number("capabilities of a member");
                 default -> in.skip(tag);
             }
         }
@@ -86,7 +90,8 @@ final class MemberStateFormat {
                 reporterOf(member, reporterName, reporterGeneration, in),
                 address,
                 tags,
-                phase);
+                phase,
+                capabilities);
     }
 
     /** Returns the node that has made the report, which is the member itself if no name was given. */

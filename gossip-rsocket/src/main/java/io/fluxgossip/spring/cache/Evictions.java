@@ -21,7 +21,7 @@ import reactor.util.Loggers;
  *
  * <p>If two instances evict the same key concurrently, the topic keeps only one of the writes. So each value lists the
  * sequence number of the last eviction by every instance, such as {@code "3fa9:7 c01d:2"}, and an instance that finds
- * its own eviction missing writes it again. Older instances (commit c2d4ab5) write an empty value.
+ * its own eviction missing writes it again. Instances of the first release write an empty value.
  */
 final class Evictions {
 

@@ -205,7 +205,8 @@ final class RandomValues {
     private MemberState memberState(NodeId member, NodeId by) {
         MemberStatus[] states = MemberStatus.values();
         MemberStatus state = states[random.nextInt(states.length)];
-        return new MemberState(member, number(), state, by, text(0, MemberState.MAX_ADDRESS_BYTES), tags(), phase());
+        return new MemberState(
+                member, number(), state, by, text(0, MemberState.MAX_ADDRESS_BYTES), tags(), phase(), number());
     }
 
     /** Returns the node that reports a member's state: the member itself, another run of it, or another node. */

@@ -495,6 +495,7 @@ final class ReferenceEncoder {
                 .setIncarnation(memberState.incarnation())
                 .setState(Proto.MemberState.State.valueOf(memberState.state().name()))
                 .setAddress(memberState.address())
+                .setCapabilities(memberState.capabilities())
                 .setPhase(Proto.MemberState.Phase.valueOf(memberState.phase().name()));
         if (!memberState.by().equals(memberState.member())) {
             out.setByName(memberState.by().name())

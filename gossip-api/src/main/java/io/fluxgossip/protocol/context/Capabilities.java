@@ -1,0 +1,27 @@
+package io.fluxgossip.protocol.context;
+
+import io.fluxgossip.protocol.message.MemberState;
+
+/**
+ * The optional parts of the protocol that one run of a node supports. Each member announces them in its
+ * {@link MemberState}; {@link Baselines} supplies them for members that announce none. {@code fluxgossip.proto} lists
+ * the bits.
+ */
+public record Capabilities(long bits) {
+
+    public static final long RELAYS = 1;
+    public static final long COMPARES_KEYS = 1 << 1;
+
+    /** The capabilities of this version. */
+    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS);
+
+    /** Whether the member forwards receipt requests to other members. */
+    public boolean relays() {
+        return (bits & RELAYS) != 0;
+    }
+
+    /** Whether the member confirms writes key by key, and not only by its watermarks. */
+    public boolean comparesKeys() {
+        return (bits & COMPARES_KEYS) != 0;
+    }
+}
