@@ -1,17 +1,60 @@
 package io.fluxgossip.testing;
 
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.simulation.ClusterHooks.MessageListener;
 import io.fluxgossip.simulation.Network;
+import io.fluxgossip.testing.FaultyNetwork.Way;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** A virtual network that several threads use while time runs by itself. */
-record SharedNetwork(Network network) {
+/**
+ * A virtual network that several threads use while time runs by itself. Callers synchronize on it to combine several
+ * steps.
+ */
+final class SharedNetwork {
+
+    /** The state of one direction between two nodes. */
+    enum Route {
+        /** Packets arrive. */
+        OPEN,
+        /** Packets are lost, and the sender gets an error. */
+        BROKEN,
+        /** Packets are lost, and the sender gets no error. */
+        SILENT
+    }
+
+    private final Network network;
+
+    /** The directions that are cut. They are not stored in the network, because a new partition keeps them. */
+    private final Map<Way, Route> cuts = new HashMap<>();
+
+    private final List<MessageListener> listeners = new CopyOnWriteArrayList<>();
+
+    SharedNetwork(Network network) {
+        this.network = network;
+    }
 
     synchronized void change(Consumer<Network> change) {
         change.accept(network);
     }
 
-    synchronized boolean reaches(String from, String to) {
-        return network.reaches(from, to);
+    synchronized void cut(Way way, Route route) {
+        cuts.put(way, route);
+    }
+
+    synchronized void heal() {
+        network.heal();
+        cuts.clear();
+    }
+
+    synchronized Route route(String from, String to) {
+        if (!network.reaches(from, to)) {
+            return Route.BROKEN;
+        }
+        return cuts.isEmpty() ? Route.OPEN : cuts.getOrDefault(new Way(from, to), Route.OPEN);
     }
 
     synchronized long drawLatencyMicros(String from, String to) {
@@ -20,5 +63,15 @@ record SharedNetwork(Network network) {
 
     synchronized boolean drawLoss() {
         return network.drawLoss();
+    }
+
+    void addListener(MessageListener listener) {
+        listeners.add(listener);
+    }
+
+    void reportSent(String from, String to, Message message) {
+        for (MessageListener listener : listeners) {
+            listener.sent(from, to, message);
+        }
     }
 }

@@ -9,13 +9,18 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
 import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.Network;
+import io.fluxgossip.testing.FaultyNetwork.Way;
+import io.fluxgossip.testing.SharedNetwork.Route;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,12 +59,16 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class SimulatedCluster implements AutoCloseable {
 
-    /** Time after a partition or a crash until the affected connections break. */
+    /** Time after a partition, a cut or a crash until the affected connections break. */
     private static final Duration DETECTION = Duration.ofSeconds(1);
 
     private static final Duration MAX_JOIN_TIME = Duration.ofMinutes(2);
     private static final Duration MAX_RUN = Duration.ofMinutes(10);
     private static final Duration STEP = Duration.ofMillis(10);
+
+    static {
+        Access.register(SimulatedCluster.class, cluster -> cluster.new Hooks());
+    }
 
     private final SplittableRandom random;
     private final UnaryOperator<NodeSpec> tuning;
@@ -76,6 +85,17 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** One run of a node, with its transport and the state of its clock. */
     private record NodeRun(GossipNode node, VirtualTransport transport, VirtualTime.Pause pause) {}
+
+    /**
+     * The use of the network by one node, since that node was last started.
+     *
+     * @param messages number of messages that the node has sent, including lost ones. Hellos are not counted
+     * @param dials number of connections that the node has opened
+     * @param failedDials number of its attempts to open a connection that have failed
+     * @param connections number of its connections that are open now, whichever side has opened them
+     * @since 0.1.0
+     */
+    public record Counts(long messages, long dials, long failedDials, int connections) {}
 
     private SimulatedCluster(long seed, UnaryOperator<NodeSpec> tuning) {
         this.random = new SplittableRandom(seed);
@@ -196,6 +216,16 @@ public final class SimulatedCluster implements AutoCloseable {
         return nodes().stream().map(node -> node.topic(spec)).toList();
     }
 
+    /**
+     * Returns the numbers of messages, dials and connections of a node. A restart sets them to zero.
+     *
+     * @since 0.1.0
+     */
+    public Counts counts(String name) {
+        VirtualTransport transport = runOf(name).transport();
+        return new Counts(transport.messages(), transport.dials(), transport.failedDials(), transport.connections());
+    }
+
     // Faults
 
     /** Sets the time that a message takes in one direction; 1 ms by default. */
@@ -234,15 +264,93 @@ public final class SimulatedCluster implements AutoCloseable {
         breakUnreachableSoon();
     }
 
+    /**
+     * Cuts one direction until {@link #heal}: {@code from} has no route to {@code to}. Its messages are lost, its dials
+     * fail at once, and its ends of their connections break after 1 s. The other node gets no error: its dials and
+     * connections time out, as after {@link #cutSilently(String, String)}.
+     *
+     * @throws IllegalArgumentException if a node is unknown, or both are the same
+     * @since 0.1.0
+     */
+    public void cut(String from, String to) {
+        apply(Route.BROKEN, List.of(new Way(from, to)));
+    }
+
+    /**
+     * Works as {@link #cut(String, String)}, in both directions between two groups of nodes. Unlike a partition, it
+     * adds to earlier cuts, and nodes that are in neither group still reach both.
+     *
+     * @since 0.1.0
+     */
+    public void cut(Collection<String> some, Collection<String> others) {
+        apply(Route.BROKEN, bothWays(some, others));
+    }
+
+    /**
+     * Cuts one direction until {@link #heal} without an error, as a firewall that drops packets does. The connections
+     * of the two nodes stay open, and what {@code from} sends on them arrives when the network heals. Messages in the
+     * other direction arrive as usual.
+     *
+     * <p>The timeouts are the defaults of the RSocket transport: a dial of either node fails after 10 s, and {@code to}
+     * closes their connections after 90 s.
+     *
+     * @throws IllegalArgumentException if a node is unknown, or both are the same
+     * @since 0.1.0
+     */
+    public void cutSilently(String from, String to) {
+        apply(Route.SILENT, List.of(new Way(from, to)));
+    }
+
+    /**
+     * Works as {@link #cutSilently(String, String)}, in both directions between two groups of nodes.
+     *
+     * @since 0.1.0
+     */
+    public void cutSilently(Collection<String> some, Collection<String> others) {
+        apply(Route.SILENT, bothWays(some, others));
+    }
+
+    private static List<Way> bothWays(Collection<String> some, Collection<String> others) {
+        List<Way> ways = new ArrayList<>();
+        for (String one : some) {
+            for (String other : others) {
+                ways.add(new Way(one, other));
+                ways.add(new Way(other, one));
+            }
+        }
+        return ways;
+    }
+
+    private void apply(Route route, List<Way> ways) {
+        for (Way way : ways) {
+            runOf(way.from());
+            runOf(way.to());
+            if (way.from().equals(way.to())) {
+                throw new IllegalArgumentException(
+                        "a cut needs two different nodes, but '" + way.to() + "' is on both sides");
+            }
+        }
+        synchronized (network) {
+            ways.forEach(way -> network.cut(way, route));
+            runs.values().forEach(run -> run.transport().stallCutConnections());
+        }
+        if (route == Route.BROKEN) {
+            breakUnreachableSoon();
+        }
+    }
+
     private void breakUnreachableSoon() {
         time.at(
                 time.micros() + VirtualTime.micros(DETECTION),
                 () -> runs.values().forEach(run -> run.transport().breakUnreachable()));
     }
 
-    /** Ends the partition. */
+    /** Ends the partition and all cuts. */
     public void heal() {
-        network.change(Network::heal);
+        synchronized (network) {
+            network.heal();
+            runs.values().forEach(run -> run.transport().resumeConnections());
+        }
     }
 
     /** Stops a node at once, without {@link GossipNode#leave()}. */
@@ -255,10 +363,20 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Starts a node again after it has crashed or left. It has no topics until they are opened again. */
     public GossipNode restart(String name) {
+        return restart(name, UnaryOperator.identity());
+    }
+
+    /**
+     * Works as {@link #restart(String)}, with changed settings for this run of the node. They apply to the settings of
+     * the cluster, not to those of the node's earlier run.
+     *
+     * @since 0.1.0
+     */
+    public GossipNode restart(String name, UnaryOperator<NodeSpec> settings) {
         if (!runOf(name).node().isDisposed()) {
             throw new IllegalStateException(name + " is up; crash(\"" + name + "\") or leave() comes first");
         }
-        return boot(name, UnaryOperator.identity());
+        return boot(name, settings);
     }
 
     /**
@@ -310,6 +428,21 @@ public final class SimulatedCluster implements AutoCloseable {
      */
     public void setClock(String name, Duration ahead) {
         runOf(name).pause().clockAhead(VirtualTime.micros(ahead));
+    }
+
+    /** Implements the operations that are not public API. */
+    private final class Hooks implements ClusterHooks {
+
+        @Override
+        public void onMessage(MessageListener listener) {
+            network.addListener(listener);
+        }
+
+        @Override
+        public void endProcess(String name) {
+            runOf(name).transport().exit();
+            crash(name);
+        }
     }
 
     // Time

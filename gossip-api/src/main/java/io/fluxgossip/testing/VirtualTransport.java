@@ -5,10 +5,13 @@ import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.ConnectionRefusedException.Reason;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.testing.SharedNetwork.Route;
 import io.fluxgossip.transport.Handshake;
 import io.fluxgossip.transport.Transport;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -32,6 +37,15 @@ final class VirtualTransport implements Transport, Transport.Listener {
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
     private static final int PORT = 1;
 
+    /** Time after which a dial without an answer fails; the default of the RSocket transport. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Time after which TCP repeats a request to connect. It doubles with each repetition. */
+    private static final Duration FIRST_RETRANSMISSION = Duration.ofSeconds(1);
+
+    /** Time after which a connection on which nothing arrives is closed; the default of the RSocket transport. */
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(90);
+
     private final String name;
     private final VirtualTime time;
     private final VirtualTime.Pause pause;
@@ -41,6 +55,9 @@ final class VirtualTransport implements Transport, Transport.Listener {
     private final Map<String, VirtualTransport> listening;
 
     private final Set<End> ends = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final LongAdder messages = new LongAdder();
+    private final LongAdder dials = new LongAdder();
+    private final LongAdder failedDials = new LongAdder();
     private volatile @Nullable Host host;
     private volatile boolean dead;
 
@@ -67,6 +84,30 @@ final class VirtualTransport implements Transport, Transport.Listener {
         listening.remove(name, this);
     }
 
+    /** Works as {@link #kill}, but closes the connections, as the operating system does when a process ends. */
+    void exit() {
+        List<End> open = open();
+        open.forEach(End::sendClose);
+        kill();
+        open.forEach(End::closed);
+    }
+
+    long messages() {
+        return messages.sum();
+    }
+
+    long dials() {
+        return dials.sum();
+    }
+
+    long failedDials() {
+        return failedDials.sum();
+    }
+
+    int connections() {
+        return dead ? 0 : ends.size();
+    }
+
     /** In the order in which they came up. */
     private List<End> open() {
         synchronized (ends) {
@@ -77,10 +118,20 @@ final class VirtualTransport implements Transport, Transport.Listener {
     /** Connections whose other end cannot be reached break. */
     void breakUnreachable() {
         for (End end : open()) {
-            if (!end.reaches()) {
+            if (end.isBroken()) {
                 end.closed();
             }
         }
+    }
+
+    /** Stalls the connections whose incoming direction is cut. The caller holds the lock of the network. */
+    void stallCutConnections() {
+        open().forEach(End::stallIfCut);
+    }
+
+    /** Resumes the stalled connections after the network has healed. The caller holds the lock of the network. */
+    void resumeConnections() {
+        open().forEach(End::resume);
     }
 
     @Override
@@ -123,27 +174,66 @@ final class VirtualTransport implements Transport, Transport.Listener {
     public Mono<Connection> connect(Address to) {
         return Mono.create(sink -> {
             long roundTrip = network.drawLatencyMicros(name, to.host()) + network.drawLatencyMicros(to.host(), name);
-            time.at(time.micros() + roundTrip, () -> time.whenAwake(pause, () -> connected(to.host(), sink)));
+            after(roundTrip, () -> attempt(to.host(), sink, Duration.ZERO));
         });
+    }
+
+    private void after(long delayMicros, Runnable action) {
+        time.at(time.micros() + delayMicros, () -> time.whenAwake(pause, action));
+    }
+
+    /**
+     * Ends a dial, or repeats it if it gets no answer.
+     *
+     * @param waited the time since the first attempt
+     */
+    private void attempt(String to, MonoSink<Connection> sink, Duration waited) {
+        Route route = network.route(name, to);
+        boolean hasClosedMeanwhile = !waited.isZero() && !equals(listening.get(name));
+        if (dead || hasClosedMeanwhile || route == Route.BROKEN) {
+            fail(sink, new NoRouteToHostException("no route to " + addressOf(to)));
+        } else if (route == Route.OPEN && network.route(to, name) == Route.OPEN) {
+            connected(to, sink);
+        } else {
+            retransmit(to, sink, waited);
+        }
+    }
+
+    /** Repeats a dial 1, 3 and 7 s after its first attempt, as TCP does, and then lets it time out. */
+    private void retransmit(String to, MonoSink<Connection> sink, Duration waited) {
+        Duration next = waited.multipliedBy(2).plus(FIRST_RETRANSMISSION);
+        if (next.compareTo(CONNECT_TIMEOUT) < 0) {
+            after(VirtualTime.micros(next.minus(waited)), () -> attempt(to, sink, next));
+        } else {
+            after(
+                    VirtualTime.micros(CONNECT_TIMEOUT.minus(waited)),
+                    () -> fail(
+                            sink,
+                            new TimeoutException("no answer from " + addressOf(to) + " within " + CONNECT_TIMEOUT)));
+        }
+    }
+
+    private void fail(MonoSink<Connection> dial, Exception failure) {
+        if (!dead) {
+            failedDials.increment();
+        }
+        dial.error(failure);
     }
 
     private void connected(String to, MonoSink<Connection> sink) {
         VirtualTransport peer = listening.get(to);
-        if (dead || !network.reaches(name, to)) {
-            sink.error(new NoRouteToHostException("no route to " + addressOf(to)));
-            return;
-        }
         if (peer == null) {
-            sink.error(new ConnectException("no node listens at " + addressOf(to)));
+            fail(sink, new ConnectException("no node listens at " + addressOf(to)));
             return;
         }
         Optional<ConnectionRefusedException> refusal = hello().refuses(peer.hello())
                 .or(() -> host().refusalOf(peer.hello()).map(VirtualTransport::notAdmitted))
                 .or(() -> peer.host().refusalOf(hello()).map(VirtualTransport::notAdmitted));
         if (refusal.isPresent()) {
-            sink.error(refusal.get());
+            fail(sink, refusal.get());
             return;
         }
+        dials.increment();
         Hello ofPeer = peer.hello();
         Hello own = hello();
         End ours = new End(this, peer, true);
@@ -171,6 +261,12 @@ final class VirtualTransport implements Transport, Transport.Listener {
         /** Messages on one connection arrive in order. */
         private long lastArrivalMicros;
 
+        /**
+         * The messages that the other end has sent into a silent cut, and that TCP delivers when the network heals.
+         * Null unless the incoming direction is cut. Guarded by the network.
+         */
+        private @Nullable List<Consumer<Inbound>> delayed;
+
         End(VirtualTransport here, VirtualTransport there, boolean outbound) {
             this.here = here;
             this.there = there;
@@ -182,16 +278,86 @@ final class VirtualTransport implements Transport, Transport.Listener {
             handshake.done(peer, this, here.host());
         }
 
-        boolean reaches() {
-            return !there.dead && !here.dead && here.network.reaches(here.name, there.name);
+        private End other() {
+            return Objects.requireNonNull(other, "a connection has two ends");
         }
 
-        /** Delivers something to the other end after the latency, unless it is lost. */
-        private void send(Consumer<Inbound> message) {
-            End to = Objects.requireNonNull(other, "a connection has two ends");
-            if (!reaches() || here.network.drawLoss()) {
+        private boolean isOpen() {
+            return !here.dead && here.ends.contains(this);
+        }
+
+        private Route outgoing() {
+            return here.network.route(here.name, there.name);
+        }
+
+        /** Whether this end gets an error. A cut of the incoming direction hides a crash of the peer. */
+        boolean isBroken() {
+            return here.dead || outgoing() == Route.BROKEN || (there.dead && other().outgoing() == Route.OPEN);
+        }
+
+        /** Starts the keep-alive timeout if nothing can arrive at this end any more. */
+        void stallIfCut() {
+            if (delayed == null && other().outgoing() != Route.OPEN) {
+                List<Consumer<Inbound>> stall = new ArrayList<>();
+                delayed = stall;
+                here.after(VirtualTime.micros(KEEP_ALIVE_TIMEOUT), () -> {
+                    if (isOpen() && isStillIn(stall)) {
+                        close("nothing has arrived for " + KEEP_ALIVE_TIMEOUT);
+                    }
+                });
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Each stall has a list of its own, and all may be empty.
+        private boolean isStillIn(List<Consumer<Inbound>> stall) {
+            synchronized (here.network) {
+                return delayed == stall;
+            }
+        }
+
+        /** Receives the delayed messages, and then a reset if the other end has closed during the cut. */
+        void resume() {
+            List<Consumer<Inbound>> waiting = delayed;
+            delayed = null;
+            if (waiting == null) {
                 return;
             }
+            if (!there.dead) {
+                waiting.forEach(other()::deliver);
+            }
+            if (!other().isOpen()) {
+                other().deliver(node -> closed());
+            }
+        }
+
+        /** Counts a message of the protocol, and sends it. */
+        private void send(Message message, Consumer<Inbound> arrival) {
+            if (isOpen()) {
+                here.messages.increment();
+                here.network.reportSent(here.name, there.name, message);
+            }
+            send(arrival);
+        }
+
+        /** Delivers something to the other end, unless it is lost or a silent cut delays it. */
+        private void send(Consumer<Inbound> message) {
+            synchronized (here.network) {
+                Route route = outgoing();
+                if (here.dead || there.dead || route == Route.BROKEN || here.network.drawLoss()) {
+                    return;
+                }
+                List<Consumer<Inbound>> waiting = other().delayed;
+                if (route == Route.OPEN) {
+                    deliver(message);
+                } else if (waiting != null) {
+                    waiting.add(message);
+                }
+            }
+        }
+
+        /** Delivers something to the other end after the latency. */
+        private void deliver(Consumer<Inbound> message) {
+            End to = other();
             long arrival = here.time.micros() + here.network.drawLatencyMicros(here.name, there.name);
             lastArrivalMicros = Math.max(lastArrivalMicros, arrival);
             here.time.at(lastArrivalMicros, () -> here.time.whenAwake(there.pause, () -> to.receive(message)));
@@ -199,7 +365,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         private void receive(Consumer<Inbound> message) {
             Inbound inbound = handshake.inbound();
-            if (inbound != null && here.ends.contains(this) && !here.dead) {
+            if (inbound != null && isOpen()) {
                 message.accept(inbound);
             }
         }
@@ -216,25 +382,27 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         @Override
         public void send(Message.Notice notice) {
-            send(node -> node.receive(notice, () -> {}));
+            send(notice, node -> node.receive(notice, () -> {}));
             handshake.ready();
         }
 
         @Override
         public Mono<Message.Answer> exchange(Message.Exchange exchange) {
-            End to = Objects.requireNonNull(other, "a connection has two ends");
-            return Mono.create(sink -> send(node -> node.exchange(exchange)
-                    .subscribe(
-                            answer -> to.send(asking -> sink.success(answer)),
-                            failure -> to.send(asking -> sink.error(failure)))));
+            End to = other();
+            return Mono.create(sink -> send(
+                    exchange,
+                    node -> node.exchange(exchange)
+                            .subscribe(
+                                    answer -> to.send(answer, asking -> sink.success(answer)),
+                                    failure -> to.send(asking -> sink.error(failure)))));
         }
 
         @Override
         public Flux<Message.Piece> pieces(Message.Request request) {
-            End to = Objects.requireNonNull(other, "a connection has two ends");
+            End to = other();
             return Flux.create(sink -> {
                 Download download = new Download(to, sink);
-                send(node -> node.pieces(request).subscribe(download));
+                send(request, node -> node.pieces(request).subscribe(download));
                 sink.onRequest(more -> send(node -> download.request(more)));
                 sink.onCancel(() -> send(node -> download.cancel()));
             });
@@ -242,8 +410,12 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         @Override
         public void close(String reason) {
-            send(node -> Objects.requireNonNull(other).closed());
+            sendClose();
             closed();
+        }
+
+        void sendClose() {
+            send(node -> other().closed());
         }
 
         @Override
@@ -284,7 +456,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         @Override
         protected void hookOnNext(Message.Piece piece) {
-            from.send(asking -> sink.next(piece));
+            from.send(piece, asking -> sink.next(piece));
         }
 
         @Override
