@@ -6,6 +6,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedTestsTest {
 
     private static final int MIN_TESTS = 74;
+    private static final boolean IS_THOROUGH = Boolean.getBoolean("gossip.thorough");
 
     /** Other libraries, and the classes of this module. */
     private static String otherClasspath() {
@@ -27,11 +29,23 @@ class ReleasedTestsTest {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** The tests of c2d4ab5 create a codec with a class that was not public. */
-    private static void copyCodecs(Baseline baseline, Path directory) throws Exception {
-        try (ZipFile jar = new ZipFile(baseline.file("gossip-api.jar").toFile())) {
+    /** Returns the newest baseline, or all baselines in the thorough run. */
+    static List<Baseline> baselines() {
+        List<Baseline> all = Baseline.all();
+        return IS_THOROUGH ? all : all.subList(all.size() - 1, all.size());
+    }
+
+    /**
+     * Copies the baseline's internal classes. They follow this build on the class path, so that a test class still
+     * loads if one of its methods names a class that has been removed. The tests of c2d4ab5 also create a codec with a
+     * class of the root package that was not public.
+     */
+    private static void copyInternals(Path released, Path directory) throws Exception {
+        Internals internals = Internals.of(released);
+        try (ZipFile jar = new ZipFile(released.toFile())) {
             for (ZipEntry file : Collections.list(jar.entries())) {
-                if (file.getName().startsWith("io/fluxgossip/Codecs")) {
+                String name = file.getName();
+                if (name.endsWith(".class") && (internals.isNamedIn(name) || name.startsWith("io/fluxgossip/Codecs"))) {
                     Path copy = directory.resolve(file.getName());
                     Files.createDirectories(copy.getParent());
                     Files.write(copy, jar.getInputStream(file).readAllBytes());
@@ -41,10 +55,11 @@ class ReleasedTestsTest {
     }
 
     @ParameterizedTest
-    @MethodSource(Baseline.EACH)
+    @MethodSource("baselines")
     @NeedsBaselines
-    void theTestsOfEachBaselinePassWithThisBuild(Baseline baseline, @TempDir Path directory) throws Exception {
-        copyCodecs(baseline, directory);
+    void theTestsOfABaselinePassWithThisBuild(Baseline baseline, @TempDir Path directory) throws Exception {
+        Path released = baseline.file("gossip-api.jar");
+        copyInternals(released, directory);
         Path tests = baseline.file("gossip-api-tests");
         String classpath = String.join(
                 File.pathSeparator,
@@ -56,12 +71,16 @@ class ReleasedTestsTest {
                 "",
                 "-Xmx1500m",
                 "-XX:+UseParallelGC",
-                "-Dgossip.thorough=" + Boolean.getBoolean("gossip.thorough"),
+                "-Dgossip.thorough=" + IS_THOROUGH,
                 "-cp",
                 classpath,
                 RunReleasedTests.class.getName(),
                 tests.toString(),
+                released.toString(),
                 String.join(",", baseline.excludedTests()));
+        result.lines().stream()
+                .filter(line -> line.startsWith(RunReleasedTests.LEFT_OUT))
+                .forEach(System.out::println);
         String last = result.lines().get(result.lines().size() - 1);
         assertThat(result.exit()).as(String.join("\n", result.lines())).isZero();
         assertThat(Integer.parseInt(last.substring(0, last.indexOf(' ')))).isGreaterThanOrEqualTo(MIN_TESTS);

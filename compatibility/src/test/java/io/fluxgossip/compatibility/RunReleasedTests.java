@@ -18,16 +18,19 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
 /**
  * Runs the tests of a baseline that use its {@code SimulatedCluster}, in a JVM whose class path has them, and the
- * library of this build. Arguments: the directory of the tests, and the names of excluded classes and methods,
- * separated by commas.
+ * library of this build. A test that fails because an internal class has changed is left out. Arguments: the directory
+ * of the tests, the baseline's jar, and the names of excluded classes and methods, separated by commas.
  */
 final class RunReleasedTests {
 
+    /** The beginning of each printed line that names a test which was left out. */
+    static final String LEFT_OUT = "left out: ";
+
     private static final String MARK = "io/fluxgossip/testing/SimulatedCluster";
-    private static final int MAX_STACK_LINES = 5;
 
     /** Whether the long tier of the baseline runs too, which takes minutes. */
     private static final boolean IS_THOROUGH = Boolean.getBoolean("gossip.thorough");
@@ -36,7 +39,8 @@ final class RunReleasedTests {
 
     public static void main(String... args) throws IOException {
         Path tests = Path.of(args[0]);
-        List<String> excluded = List.of(args[1].split(",", -1));
+        Internals internals = Internals.of(Path.of(args[1]));
+        List<String> excluded = List.of(args[2].split(",", -1));
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(classes(tests).stream()
                         .map(DiscoverySelectors::selectClass)
@@ -47,9 +51,23 @@ final class RunReleasedTests {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, listener);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        listener.getSummary().printFailuresTo(out, MAX_STACK_LINES);
+        boolean hasFailed = false;
+        for (Failure failure : listener.getSummary().getFailures()) {
+            String test = failure.getTestIdentifier().getUniqueId();
+            if (internals.haveCaused(failure.getException(), type -> isAmongTests(type, tests))) {
+                out.println(LEFT_OUT + test + ": " + failure.getException());
+            } else {
+                hasFailed = true;
+                out.println("failed: " + test);
+                failure.getException().printStackTrace(out);
+            }
+        }
         out.println(listener.getSummary().getTestsSucceededCount() + " tests succeeded");
-        System.exit(listener.getSummary().getTotalFailureCount() == 0 ? 0 : 1);
+        System.exit(hasFailed ? 1 : 0);
+    }
+
+    private static boolean isAmongTests(String type, Path tests) {
+        return Files.exists(tests.resolve(type.replace('.', '/') + ".class"));
     }
 
     private static boolean isLong(TestDescriptor test) {

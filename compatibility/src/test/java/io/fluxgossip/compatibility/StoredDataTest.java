@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,7 +32,6 @@ class StoredDataTest {
 
     private static final Path DATA = Path.of("data");
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final int EVENTS = 35;
 
     private final Path directory;
 
@@ -83,9 +83,9 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1", "n2"})
-    void storeFileOfBaselineOpensWithAllData(String name) throws IOException {
-        copy("c2d4ab5", name);
+    @CsvSource({"c2d4ab5, n1", "c2d4ab5, n2", "76dcdc2, n1", "76dcdc2, n2"})
+    void storeFileOfBaselineOpensWithAllData(String version, String name) throws IOException {
+        copy(version, name);
         assertThat(read(name)).isEqualTo(written());
         assertThat(read(name)).as("opened again").isEqualTo(written());
     }
@@ -117,9 +117,10 @@ class StoredDataTest {
         return result.lines();
     }
 
-    @Test
-    void aDumpIsRestored() throws IOException {
-        assertRestored(Files.readString(DATA.resolve("c2d4ab5/n1.dump.jsonl")));
+    @ParameterizedTest
+    @ValueSource(strings = {"c2d4ab5", "76dcdc2"})
+    void aDumpIsRestored(String version) throws IOException {
+        assertRestored(Files.readString(DATA.resolve(version).resolve("n1.dump.jsonl")));
     }
 
     private void assertRestored(String dump) {
@@ -137,17 +138,18 @@ class StoredDataTest {
         assertThat(read("n1").plain()).isEqualTo(written().plain());
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"c2d4ab5, 35", "76dcdc2, 38"})
     @Tag("long")
-    void aRecordingIsReplayed() {
+    void aRecordingIsReplayed(String version, int events) {
         Program.Result replayed = Program.java(
                 "",
                 "-jar",
                 Build.COMMAND_LINE.toString(),
                 "replay",
-                DATA.resolve("c2d4ab5/recording.jsonl").toString());
+                DATA.resolve(version).resolve("recording.jsonl").toString());
         assertThat(replayed.exit()).isZero();
-        assertThat(replayed.lines()).hasSize(EVENTS);
+        assertThat(replayed.lines()).hasSize(events);
     }
 
     /** Checks that the comparison itself detects missing data. */
