@@ -19,6 +19,11 @@
       <artifactId>gossip-rsocket</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2-mvstore</artifactId>
+      <version>2.4.240</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -17,4 +17,6 @@ module io.fluxgossip.api {
     exports io.fluxgossip.transport;
     // for transports, which carry messages
     exports io.fluxgossip.protocol.message;
+    // for JournalDump, which reads a journal without a node
+    exports io.fluxgossip.protocol.store to io.fluxgossip.rsocket;
 }
