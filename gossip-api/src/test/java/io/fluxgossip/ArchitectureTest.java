@@ -1,5 +1,7 @@
 package io.fluxgossip;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -96,9 +98,22 @@ class ArchitectureTest {
         });
     }
 
+    /** The packages that implement the public types. They and the root package depend on each other. */
+    private static final String[] IMPLEMENTATIONS = {
+        "io.fluxgossip.access",
+        "io.fluxgossip.codec",
+        "io.fluxgossip.node",
+        "io.fluxgossip.node.join",
+        "io.fluxgossip.node.settings",
+        "io.fluxgossip.node.stream"
+    };
+
+    /** The pattern begins at {@code io}, since {@code io.fluxgossip.(**)} does not match the root package. */
     @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.fluxgossip.(**)").should().beFreeOfCycles();
+    static final ArchRule onlyTheRootPackageAndItsImplementationsFormCycles = slices().matching("io.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(resideInAPackage("io.fluxgossip"), resideInAnyPackage(IMPLEMENTATIONS));
 
     @ArchTest
     static final ArchRule onlyTheProtocolUsesProtocolInternals = noClasses()
