@@ -285,7 +285,7 @@ public final class PushScheduler {
 
     private void send(PeerLink link, Message.Notice notice) {
         links.markUsed(link);
-        link.pushes().onSent(context.nowMillis(), notice instanceof Message.Push);
+        link.pushes().onSent(context.nowMillis(), notice);
         if (notice instanceof Message.Push push) {
             context.count(Counter.PUSHES_SENT, 1);
             context.count(Counter.ENTRIES_PUSHED, push.delta().entryCount());

@@ -31,6 +31,7 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,9 @@ public final class ExchangeResponder {
                 pushScheduler.onGraft(peer, topic);
             }
             pushScheduler.setOpenAtPeer(peer, topic, true);
+            if (link != null) {
+                PeerSync.of(link).setOpenAtPeer(topic.name(), true);
+            }
             boolean isEqual = response.isEmpty() || response.get() instanceof DigestResponse.Equal;
             if (request.isOfAll() && isEqual) {
                 equalTopics++;
@@ -104,11 +108,12 @@ public final class ExchangeResponder {
         }
         Summary summary = exchange.summary();
         boolean hasSummary = !summary.equals(Summary.NONE);
-        boolean summaryDiffers = hasSummary && !summary.equals(rounds.summary(summary.intervalMillis()));
+        Set<String> closed = link == null ? Set.of() : PeerSync.of(link).closedAtPeer();
+        boolean summaryDiffers = hasSummary && !summary.equals(rounds.summary(summary.intervalMillis(), closed));
         if (hasSummary && !summaryDiffers) {
-            addAgreement(summary, peer, responses, answered);
+            addAgreement(summary, peer, closed, responses, answered);
         }
-        List<Long> parts = summaryDiffers ? rounds.summaryParts(summary.intervalMillis()) : List.of();
+        List<Long> parts = summaryDiffers ? rounds.summaryParts(summary.intervalMillis(), closed) : List.of();
         return new Message.Answer(
                 responses.drain(), summaryDiffers, parts, membership.updatesFor(peer), clockIfDue(link));
     }
@@ -134,9 +139,10 @@ public final class ExchangeResponder {
      * An equal summary shows that the peer holds the same state of each of its topics. For those whose agreement has
      * subscribers, this records the peer as a holder, and sends it the known holders.
      */
-    private void addAgreement(Summary summary, NodeId peer, ResponseList responses, SmallSet answered) {
+    private void addAgreement(
+            Summary summary, NodeId peer, Set<String> closed, ResponseList responses, SmallSet answered) {
         for (OpenTopic topic : rounds.topicsWithAgreement(summary.intervalMillis())) {
-            if (!topic.replica().fingerprint().equals(Fingerprint.EMPTY)) {
+            if (!topic.replica().fingerprint().equals(Fingerprint.EMPTY) && !closed.contains(topic.name())) {
                 long state = topic.agreement().currentStateHash();
                 topic.agreement().onPeerState(peer, state, AgreementView.NONE);
                 AgreementView holders = topic.agreement().viewToSend();

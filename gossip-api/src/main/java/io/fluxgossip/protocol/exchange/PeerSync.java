@@ -100,6 +100,7 @@ public final class PeerSync implements Conversation {
         final Gaps gaps = new Gaps(topics::knownUpTo);
         final IncomingStreams streams = new IncomingStreams();
         final DigestMemory digests = new DigestMemory();
+        final Set<String> closedAtPeer = new SparseSet<>();
         final Alarm retry = new Alarm(context, Timer.of(Timer.Kind.RETRY, link.peer(), link.number()));
         final DivergenceChecks divergences;
 
@@ -543,6 +544,7 @@ public final class PeerSync implements Conversation {
                 .toList();
         if (catchUp != null) {
             dueTopics().forget(topic);
+            catchUp.closedAtPeer.remove(topic);
             streams().forget(topic);
             digests().forget(topic);
             divergences().forget(topic);
@@ -577,6 +579,32 @@ public final class PeerSync implements Conversation {
 
     DigestMemory digests() {
         return catchUp().digests;
+    }
+
+    /**
+     * Returns the topics that the peer has reported as not open, on this connection. A node compares a topic with all
+     * connected peers when it opens it, so these reports hold until then, unlike those of earlier connections.
+     */
+    Set<String> closedAtPeer() {
+        return catchUp == null ? Set.of() : catchUp.closedAtPeer;
+    }
+
+    void setOpenAtPeer(String topic, boolean isOpen) {
+        if (!isOpen) {
+            catchUp().closedAtPeer.add(topic);
+        } else if (catchUp != null) {
+            catchUp.closedAtPeer.remove(topic);
+        }
+    }
+
+    /** Compares a topic at once, and again later if a report that it is closed may overtake that. */
+    void compareNow(String topic) {
+        dueTopics().add(topic);
+        if (link.pushes().mayBeReportingClosed(context.nowMillis())) {
+            dueTopics().postpone(topic);
+            armRetry();
+        }
+        sendNextRequest();
     }
 
     DivergenceChecks divergences() {

@@ -119,8 +119,7 @@ public final class PeerSyncs implements PullRequests {
     public void compareWithAll(OpenTopic topic) {
         for (PeerLink link : links.up()) {
             if (topic.mayRead(link.peer())) {
-                PeerSync.of(link).dueTopics().add(topic.name());
-                PeerSync.of(link).sendNextRequest();
+                PeerSync.of(link).compareNow(topic.name());
             }
         }
     }

@@ -79,6 +79,9 @@ public final class PushReceiver {
         OpenTopic topic = topics.findForPeer(peer, prune.topic());
         if (topic != null && prune.closed()) {
             pushScheduler.setOpenAtPeer(peer, topic, false);
+            if (sync != null) {
+                sync.setOpenAtPeer(topic.name(), false);
+            }
         } else if (topic != null && sync != null) {
             pushScheduler.onPrune(peer, topic);
         }

@@ -112,7 +112,7 @@ public final class Rounds {
         if (isSummaryUseful(group) && (group.isSplitIntoParts() || backoff.nextRoundMaySummarize())) {
             backoff.beginSummaryRound(intervalMillis);
             addIfOpenAtPeer(sync, group.unsummarized());
-            sync.send(takeRequests(), summary(intervalMillis));
+            sync.send(takeRequests(), summary(intervalMillis, sync.closedAtPeer()));
         } else {
             backoff.beginPerTopicRound();
             addBuiltIn(sync);
@@ -131,7 +131,10 @@ public final class Rounds {
             return List.of();
         }
         addBuiltIn(sync);
-        byInterval.of(intervalMillis).differingFrom(answer.parts()).forEach(topic -> add(sync, topic));
+        byInterval
+                .of(intervalMillis)
+                .differingFrom(answer.parts(), sync.closedAtPeer())
+                .forEach(topic -> add(sync, topic));
         return takeRequests();
     }
 
@@ -148,16 +151,17 @@ public final class Rounds {
         return !topics.get(OpenTopic.MODES).replica().fingerprint().equals(Fingerprint.EMPTY);
     }
 
-    Summary summary(long intervalMillis) {
+    /** Returns the summary of the topics of an interval, without those that a peer has not opened. */
+    Summary summary(long intervalMillis, Set<String> closedAtPeer) {
         long builtInHash = topics.get(OpenTopic.MODES).summaryHash();
         return new Summary(
-                intervalMillis, builtInHash + byInterval.of(intervalMillis).hash());
+                intervalMillis, builtInHash + byInterval.of(intervalMillis).hash(closedAtPeer));
     }
 
     /** Returns a hash for each part of the summarized topics if there are many of them, and else an empty list. */
-    List<Long> summaryParts(long intervalMillis) {
+    List<Long> summaryParts(long intervalMillis, Set<String> closedAtPeer) {
         TopicsByInterval.Group group = byInterval.of(intervalMillis);
-        return group.isSplitIntoParts() ? group.partHashes() : List.of();
+        return group.isSplitIntoParts() ? group.partHashes(closedAtPeer) : List.of();
     }
 
     /** Returns the summarized topics whose agreement has a subscriber on some node. */

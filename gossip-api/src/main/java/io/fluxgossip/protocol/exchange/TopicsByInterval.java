@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Groups the open topics by the interval of their exchanges, and keeps a hash over the state of each group, its
@@ -91,29 +91,39 @@ final class TopicsByInterval {
             return summarizedCount() > Summary.PARTS;
         }
 
-        /** Returns the sum over all summarized topics. */
-        long hash() {
+        /** Returns the sum over all summarized topics, except these. */
+        long hash(Set<String> excluded) {
             updateSums();
-            return hash;
+            long sum = hash;
+            for (String topic : excluded) {
+                sum -= hashOf(topic);
+            }
+            return sum;
         }
 
-        List<Long> partHashes() {
-            updateSums();
-            return IntStream.range(0, Summary.PARTS).mapToObj(this::hashOfPart).toList();
+        private long hashOf(String topic) {
+            Part part = parts.get(Summary.partOf(topic));
+            TopicHash topicHash = part == null ? null : part.topics.get(topic);
+            return topicHash == null ? 0 : topicHash.value;
         }
 
-        private long hashOfPart(int number) {
-            Part part = parts.get(number);
-            return part == null ? 0 : part.hash;
+        List<Long> partHashes(Set<String> excluded) {
+            updateSums();
+            long[] hashes = new long[Summary.PARTS];
+            parts.forEach((number, part) -> hashes[number] = part.hash);
+            excluded.forEach(topic -> hashes[Summary.partOf(topic)] -= hashOf(topic));
+            return LongStream.of(hashes).boxed().toList();
         }
 
         /** Returns the topics of the parts whose sums differ from a peer's; all summarized ones if it has sent none. */
-        List<OpenTopic> differingFrom(List<Long> peerHashes) {
-            updateSums();
+        List<OpenTopic> differingFrom(List<Long> peerHashes, Set<String> excluded) {
+            List<Long> hashes = peerHashes.isEmpty() ? peerHashes : partHashes(excluded);
             return parts.entrySet().stream()
-                    .filter(part -> peerHashes.isEmpty() || peerHashes.get(part.getKey()) != part.getValue().hash)
+                    .filter(part ->
+                            hashes.isEmpty() || !peerHashes.get(part.getKey()).equals(hashes.get(part.getKey())))
                     .flatMap(part -> part.getValue().topics.values().stream())
                     .map(topicHash -> topicHash.topic)
+                    .filter(topic -> !excluded.contains(topic.name()))
                     .toList();
         }
 

@@ -56,6 +56,7 @@ public final class PushQueue {
 
     private long sentMillis;
     private long pushedMillis;
+    private long reportsClosedUntilMillis;
     private long feedbackUntilMillis;
 
     /** Number of receipt requests without an answer, and the time until which the answers are expected. */
@@ -162,6 +163,11 @@ public final class PushQueue {
         return pollFirst(urgent);
     }
 
+    /** Whether a report that a topic is closed waits, or has left so recently that a request may arrive before it. */
+    public boolean mayBeReportingClosed(long nowMillis) {
+        return nowMillis < reportsClosedUntilMillis || urgent.stream().anyMatch(Message.Prune.class::isInstance);
+    }
+
     /** Removes and returns the next topic that the peer is to stop pushing; null if there is none. */
     @Nullable
     public String pollPrune() {
@@ -254,11 +260,13 @@ public final class PushQueue {
     }
 
     /** Records that a message is sent. The connection has no room until {@link #becomeReady}. */
-    public void onSent(long nowMillis, boolean push) {
+    public void onSent(long nowMillis, Message.Notice notice) {
         ready = false;
         sentMillis = nowMillis;
-        if (push) {
+        if (notice instanceof Message.Push) {
             pushedMillis = nowMillis;
+        } else if (notice instanceof Message.Prune prune && prune.closed()) {
+            reportsClosedUntilMillis = nowMillis + ANSWER_MILLIS;
         }
     }
 

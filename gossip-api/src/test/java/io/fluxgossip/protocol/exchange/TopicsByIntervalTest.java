@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class TopicsByIntervalTest {
             for (long interval : List.of(SECOND, MINUTE)) {
                 TopicsByInterval.Group group = topics.of(interval);
                 assertThat(group.all()).allMatch(placed -> placed.intervalMillis() == interval);
-                assertThat(group.hash()).isEqualTo(sum(List.copyOf(group.all())));
+                assertThat(group.hash(Set.of())).isEqualTo(sum(List.copyOf(group.all())));
             }
         }
     }
@@ -85,7 +86,7 @@ class TopicsByIntervalTest {
         write(topic);
         assertThat(topics.of(SECOND).unsummarized()).containsExactly(topic);
         assertThat(topics.of(SECOND).summarizedCount()).isZero();
-        assertThat(topics.of(SECOND).hash()).isZero();
+        assertThat(topics.of(SECOND).hash(Set.of())).isZero();
         topics.remove(topic);
         assertThat(topics.of(SECOND).isEmpty()).isTrue();
     }
@@ -94,15 +95,15 @@ class TopicsByIntervalTest {
     void changedTopicIsFoundByItsSummaryPart() {
         List<OpenTopic> all = open(Summary.PARTS + 1);
         assertThat(topics.of(SECOND).isSplitIntoParts()).isTrue();
-        List<Long> before = topics.of(SECOND).partHashes();
-        assertThat(topics.of(SECOND).differingFrom(before)).isEmpty();
+        List<Long> before = topics.of(SECOND).partHashes(Set.of());
+        assertThat(topics.of(SECOND).differingFrom(before, Set.of())).isEmpty();
         write(all.get(3));
-        assertThat(topics.of(SECOND).differingFrom(before))
+        assertThat(topics.of(SECOND).differingFrom(before, Set.of()))
                 .contains(all.get(3))
                 .hasSizeLessThan(10)
                 .allMatch(topic -> Summary.partOf(topic.name())
                         == Summary.partOf(all.get(3).name()));
-        assertThat(topics.of(SECOND).differingFrom(List.of()))
+        assertThat(topics.of(SECOND).differingFrom(List.of(), Set.of()))
                 .as("of a peer that tells no parts")
                 .containsExactlyInAnyOrderElementsOf(all);
     }

@@ -254,10 +254,10 @@ class PushQueueTest {
     void queueIsNotReadyAfterSendAndOnlyPushesUpdatePushTime() {
         PushQueue queue = new PushQueue();
         queue.becomeReady();
-        queue.onSent(5, true);
+        queue.onSent(5, new Message.Push("t", Delta.EMPTY));
         assertThat(queue.isReady()).isFalse();
         queue.becomeReady();
-        queue.onSent(9, false);
+        queue.onSent(9, new Message.Prune("t"));
         assertThat(queue.sentMillis()).isEqualTo(9);
         assertThat(queue.pushedMillis()).as("an announcement is no push").isEqualTo(5);
     }
