@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -112,5 +113,21 @@ class DepartedOwnersTest {
         }
 
         assertThat(other.size()).isEqualTo(2_000);
+    }
+
+    @Test
+    void valuesAreHiddenAtTheMomentAtWhichTheirOwnerFails() {
+        List<Topic<String, String>> topics = cluster.topics(SPEC);
+        connect(topics.get(0), "a", 10);
+        List<Integer> sizesAtFailure = new ArrayList<>();
+        cluster.node("n2")
+                .members()
+                .filter(event -> !event.member().isPresent())
+                .subscribe(change -> sizesAtFailure.add(topics.get(1).size()));
+
+        cluster.crash("n1");
+        cluster.advance(ofMinutes(1));
+
+        assertThat(sizesAtFailure).containsExactly(0);
     }
 }

@@ -217,7 +217,13 @@ public final class OpenTopic {
         recipients.setSubsetOf(peers, excludedPeers);
         replica.onMembersChanged(peers.arrived(), peers.departed());
         peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
-        owned.onMembersChanged();
+        if (owned.onMembersChanged()) {
+            List<Update> updates = owned.processDue();
+            onUpdates(updates);
+            if (!updates.isEmpty()) {
+                context.add(new Effect.Changed(name(), updates));
+            }
+        }
         if (!peers.arrived().isEmpty()) {
             droppedValues.scheduleIfDue();
         }

@@ -100,8 +100,8 @@ final class OwnedEntries {
         }
     }
 
-    /** Queues the keys of the owners that have departed, returned or restarted. */
-    void onMembersChanged() {
+    /** Queues the keys of the owners that have departed, returned or restarted. Returns whether any are due. */
+    boolean onMembersChanged() {
         owners.forEach((ownerId, owner) -> {
             boolean isPresent = peers.isPresent(ownerId);
             if (isPresent != owner.isPresent) {
@@ -112,7 +112,7 @@ final class OwnedEntries {
                 dueKeys.addAll(owner.keys);
             }
         });
-        scheduleDueKeys();
+        return !dueKeys.isEmpty();
     }
 
     /** Queues all owned keys, after entries were restored from a journal without knowledge of the members. */
