@@ -80,8 +80,8 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      *
      * <p>Use one mirror for a topic, in one direction; a {@link Singleton} runs it on one instance. The writes of an
      * element are not atomic. Lifetimes and owners are not copied, and a row that is not written again is not renewed.
-     * Entries that were written before the last reset but arrive later, as from a member that was cut off, are
-     * corrected; the clocks of the nodes decide which those are. The end of the source removes nothing.
+     * Entries that arrive late are corrected: those that were written before the last reset, or while their writer was
+     * cut off. The clocks of the nodes decide which those are. The end of the source removes nothing.
      *
      * @return completes when the source has completed and all is written. Fails if the source or a write fails, or the
      *     topic or the node is closed before

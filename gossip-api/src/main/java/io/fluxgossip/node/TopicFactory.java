@@ -107,6 +107,7 @@ final class TopicFactory {
         return new LocalTopic<>(
                 loop,
                 core,
+                members,
                 inlet,
                 new LocalTopic.Lifecycle(content, gate, ready, leave),
                 receipts,

@@ -145,7 +145,8 @@ public final class GossipCore {
 
     /**
      * Returns the milliseconds by which this node's clock is ahead of those of the members; negative if it is behind,
-     * and 0 if it is close. With a difference, the timestamps of writes come from the members' clocks.
+     * and 0 if it is close. With a difference, the timestamps of writes come from the members' clocks. Any thread may
+     * call it.
      */
     public long clockAheadMillis() {
         return context.physicalClock().aheadMillis();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,10 @@ public final class Members {
     private final ChangeFeed<String, Member> feed;
     private final AtomicInteger revision = new AtomicInteger();
     private final Subscribers revisionSubscribers;
+    private final NodeId self;
+    private final Scheduler timers;
     private final MemberLog log;
+    private volatile long lastArrivalNanos;
     private volatile Census census = new Census(0, 0, 0, 0, 0);
 
     /** The phase that each member has announced, such as joining or leaving, by name. */
@@ -73,6 +77,9 @@ public final class Members {
     public record Census(int present, int joined, int staying, int suspected, int failed) {}
 
     public Members(NodeId self, Scheduler timers, Delivery delivery) {
+        this.self = self;
+        this.timers = timers;
+        lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
         log = new MemberLog(self, timers);
         revisionSubscribers = new Subscribers(delivery);
         feed = new ChangeFeed<>(delivery, () -> members.keySet().iterator(), members::get);
@@ -93,7 +100,12 @@ public final class Members {
             return member;
         }
         observers.remove(member.name());
-        log.logChange(members.put(member.name(), member), member);
+        Member previous = members.put(member.name(), member);
+        log.logChange(previous, member);
+        if (member.isPresent()
+                && (previous == null || !previous.isPresent() || !previous.id().equals(member.id()))) {
+            lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
+        }
         phases.put(member.name(), memberState.phase());
         if (!member.isPresent()) {
             wasLastDepartureFailure = member.state() == MemberStatus.FAILED;
@@ -185,6 +197,17 @@ public final class Members {
     public boolean hasFailed(NodeId id) {
         Member member = members.get(id.name());
         return member != null && member.id().equals(id) && member.state() == MemberStatus.FAILED;
+    }
+
+    /** Returns whether this run of a node is neither this node nor a present member or observer. */
+    public boolean isAbsent(NodeId id) {
+        Member member = byName(id.name());
+        return !id.equals(self) && (member == null || !member.id().equals(id) || !member.isPresent());
+    }
+
+    /** Returns the time since a member last joined, returned or restarted, or else since this node started. */
+    public long millisSinceLastArrival() {
+        return TimeUnit.NANOSECONDS.toMillis(timers.now(TimeUnit.NANOSECONDS) - lastArrivalNanos);
     }
 
     /** Returns the members that this node considers failed. They may be up behind a partition. */

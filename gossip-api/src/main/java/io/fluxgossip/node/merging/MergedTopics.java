@@ -1,6 +1,7 @@
 package io.fluxgossip.node.merging;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
@@ -9,6 +10,7 @@ import io.fluxgossip.codec.MergedCodecs;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.RefusalLog;
+import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.member.MemberPresence;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
@@ -17,12 +19,16 @@ import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
 import org.jspecify.annotations.Nullable;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Creates the two parts that a merging topic has in addition to its {@link LocalTopic}: the {@link MergedTopic} that
  * combines the entries of all writers of a key, and the typed wrapper that the application uses.
  */
 public final class MergedTopics {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private MergedTopics() {}
 
@@ -39,14 +45,17 @@ public final class MergedTopics {
         boolean mayWrite =
                 !settings.isObserver() && settings.config().access(loop.id(), spec.name()) == Rights.Access.WRITE;
         RefusalLog log = new RefusalLog(loop::now);
+        ThrottledLog warnings =
+                new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), line));
         MergedTopic merged = new MergedTopic(
                 merging,
                 spec.config(),
                 new MemberPresence(members, loop.id(), mayWrite),
-                (entry, fault) -> log.logRefusal(
-                        "ignored an incompatible entry of " + entry.origin() + " in topic '" + spec.name()
-                                + "'; that node may have opened the topic as another kind: "
-                                + fault));
+                (entry, fault) -> log.logRefusal("ignored an incompatible entry of " + entry.origin() + " in topic '"
+                        + spec.name() + "'; that node may have opened the topic as another kind: " + fault),
+                () -> warnings.write("counters of topic '" + spec.name()
+                        + "' may have lost additions: this node was cut off for longer than twice tombstoneTtl,"
+                        + " and for 30 days or while more than 256 writers of a counter departed"));
         merged.load(replica);
         return merged;
     }

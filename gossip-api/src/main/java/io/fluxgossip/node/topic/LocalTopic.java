@@ -30,6 +30,7 @@ import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.pipeline.BatchWriter;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.stream.ChangeStreams;
@@ -82,6 +83,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     private final Loop loop;
     private final GossipCore core;
+    private final Members members;
     private final Pipeline.Inlet inlet;
     private final Lifecycle lifecycle;
     private final WriteReceipts receipts;
@@ -143,6 +145,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     public LocalTopic(
             Loop loop,
             GossipCore core,
+            Members members,
             Pipeline.Inlet inlet,
             Lifecycle lifecycle,
             WriteReceipts receipts,
@@ -154,6 +157,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             @Nullable PropagationTimers propagationTimers) {
         this.loop = loop;
         this.core = core;
+        this.members = members;
         this.inlet = inlet;
         this.lifecycle = lifecycle;
         this.ready = untilClosed(lifecycle.ready()).cache();
@@ -165,7 +169,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.propagationTimers = propagationTimers;
         this.store = merged == null ? replica : merged.store();
         this.codec = new EntryCodec<>(spec, store, loop::now);
-        this.cells = merged == null ? null : new MergedCells<>(loop, core, inlet, codec, merged, this::mode);
+        this.cells =
+                merged == null ? null : new MergedCells<>(loop, core, inlet, codec, merged, this::mode, this::publish);
         this.events = replica.holdsEvents()
                 ? new EventLog(loop, inlet, codec, replica, spec.config().limits())
                 : null;
@@ -321,9 +326,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     }
 
     private Mono<Void> follow(Publisher<Diff<K, V>> source) {
-        Mirror<K, V> mirror = new Mirror<>(replica, codec, loop::clockMillis);
+        Mirror<K, V> mirror = new Mirror<>(replica, codec, () -> loop.clockMillis() - core.clockAheadMillis(), members);
         Mono<Void> correcting = streams.changedKeys()
-                .filter(mirror::hasEarlierWrite)
+                .filter(mirror::hasLateWrite)
                 .concatMap(key -> correct(mirror, key), 0)
                 .then(Mono.never());
         Mono<Void> following = Flux.from(source)
@@ -527,12 +532,16 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         if (cells != null) {
             replica.chargeMergedKeys(store.size());
         }
-        streams.changed(visibleUpdates);
         if (propagationTimers != null) {
             updates.stream()
                     .flatMap(update -> Stream.ofNullable(update.entry()))
                     .forEach(propagationTimers::onApplied);
         }
+        publish(visibleUpdates);
+    }
+
+    private void publish(List<Update> visibleUpdates) {
+        streams.changed(visibleUpdates);
         wholeTopic.onUpdates(visibleUpdates);
     }
 

@@ -20,6 +20,7 @@ import io.fluxgossip.protocol.store.Replica;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +56,18 @@ public final class MergedCells<K, V> {
     private final MergedTopic topic;
     private final Supplier<Mode> mode;
 
+    /** Receives the changes of merged values that no update of a cell has caused. */
+    private final Consumer<List<Update>> onKeysChanged;
+
     MergedCells(
             Loop loop,
             GossipCore core,
             Pipeline.Inlet inlet,
             EntryCodec<K, V> codec,
             MergedTopic topic,
-            Supplier<Mode> mode) {
+            Supplier<Mode> mode,
+            Consumer<List<Update>> onKeysChanged) {
+        this.onKeysChanged = onKeysChanged;
         this.loop = loop;
         this.core = core;
         this.inlet = inlet;
@@ -177,6 +183,10 @@ public final class MergedCells<K, V> {
     private void cleanUp() {
         assert loop.isWithin();
         if (!inlet.isClosed()) {
+            List<Update> released = topic.releaseKeptCells();
+            if (!released.isEmpty()) {
+                onKeysChanged.accept(released);
+            }
             List<PendingWrite> cleanupWrites = topic.collectCleanupWrites(loop.now(), maxPropagationMillis());
             long appliedCount =
                     cleanupWrites.stream().filter(this::applyCleanupWrite).count();

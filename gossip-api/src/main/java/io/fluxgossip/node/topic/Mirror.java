@@ -5,7 +5,9 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.store.Store;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,23 +23,39 @@ import org.jspecify.annotations.Nullable;
  * Computes the writes that make a topic equal to the source of {@link io.fluxgossip.Topic#mirror}. {@link LocalTopic}
  * passes it each {@link Diff} of the source, outside of the loop, and applies the result.
  *
- * <p>A reset compares only the entries that this node holds. A member that was cut off may deliver earlier writes after
- * it, so the mirror keeps the rows of the source and corrects such <i>late</i> entries. Writes that were made after
- * the reset are left alone, so that two mirrors do not overwrite each other for ever.
+ * <p>A reset compares only the entries that this node holds. A member that was cut off may deliver writes after it,
+ * for example those of a second mirror. So the mirror keeps the rows of the source, and corrects <i>late</i> entries:
+ * those of absent nodes, and those that were written before the reset or before a member last arrived. Later writes
+ * are left alone, so that two mirrors do not overwrite each other for ever. The clocks of members may differ a little,
+ * so a write that is dated just after that moment is corrected too, once for each key.
  */
 final class Mirror<K, V> {
+
+    /** Largest difference between the clocks from which two members take the timestamps of their writes. */
+    private static final long MAX_SKEW_MILLIS = 2_000;
+
+    /** Number of keys whose last correction is remembered. */
+    private static final int MAX_CORRECTED = 16_384;
 
     private final Store store;
     private final EntryCodec<K, V> codec;
     private final LongSupplier clockMillis;
+    private final Members members;
 
     /** Null before the first reset, since the other diffs do not say which keys the source has. */
     private volatile @Nullable Source source;
 
-    /** The encoded rows of the source, and the wall-clock time of its last reset. */
-    private record Source(Map<Bytes, Bytes> rows, long resetMillis) {}
+    /**
+     * The source since its last reset.
+     *
+     * @param rows the encoded rows
+     * @param resetMillis the time of the reset, by the clock for timestamps
+     * @param correctedAtLimit for the keys that were corrected because of the skew of clocks, the limit at that time
+     */
+    private record Source(Map<Bytes, Bytes> rows, long resetMillis, Map<Bytes, Long> correctedAtLimit) {}
 
-    Mirror(Store store, EntryCodec<K, V> codec, LongSupplier clockMillis) {
+    Mirror(Store store, EntryCodec<K, V> codec, LongSupplier clockMillis, Members members) {
+        this.members = members;
         this.store = store;
         this.codec = codec;
         this.clockMillis = clockMillis;
@@ -67,7 +85,9 @@ final class Mirror<K, V> {
 
     /** Shares the bytes of unchanged rows with the store. */
     private void record(boolean isReset, Set<Bytes> removed, List<PendingWrite> puts) {
-        Source current = isReset ? new Source(new ConcurrentHashMap<>(), clockMillis.getAsLong()) : source;
+        Source current = isReset
+                ? new Source(new ConcurrentHashMap<>(), clockMillis.getAsLong(), new RecentMap<>(MAX_CORRECTED))
+                : source;
         if (current != null) {
             removed.forEach(current.rows()::remove);
             for (PendingWrite put : puts) {
@@ -80,14 +100,27 @@ final class Mirror<K, V> {
         }
     }
 
-    /** Returns whether the key has a value or a delete from before the last reset. An expiry is neither. */
-    boolean hasEarlierWrite(Bytes key) {
+    /** Returns whether a changed key has a late value or delete. An expiry is neither. */
+    boolean hasLateWrite(Bytes key) {
         Source current = source;
         Entry held = store.get(key);
-        return current != null
-                && held != null
-                && held.writtenMillis() < current.resetMillis()
-                && (held.isShown() || held.lease() == null);
+        if (current == null || held == null) {
+            return current != null; // Only an old delete arrives without its key.
+        }
+        if ((!held.isShown() && held.lease() != null)
+                || !differs(held, current.rows().get(key))) {
+            return false;
+        }
+        long nowMillis = clockMillis.getAsLong();
+        long limitMillis = Math.max(current.resetMillis(), nowMillis - members.millisSinceLastArrival());
+        if (held.writtenMillis() < limitMillis || members.isAbsent(held.origin().life())) {
+            return true;
+        }
+        if (held.writtenMillis() >= limitMillis + MAX_SKEW_MILLIS) {
+            return false;
+        }
+        Long lastLimit = current.correctedAtLimit().put(key, limitMillis);
+        return lastLimit == null || limitMillis - lastLimit > MAX_SKEW_MILLIS;
     }
 
     /** Returns the write that makes a key equal to the source unless it changes before; null if it is equal. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease lifetime; null without one
  * @param condition for the entry that this node holds of the key, or for null if it holds none; null if the write has
  *     no condition
- * @param freesRoom whether the write allows others to be removed, so that it may exceed {@code maxKeys} by one
+ * @param freesRoom whether the write allows others to be removed, so that it needs no room
  * @param keepsLease whether the value keeps the lifetime of the one that it replaces, whatever {@code lease} says
  */
 public record PendingWrite(

@@ -33,6 +33,7 @@ public final class PhysicalClock {
     /** The offset of the time that is used for timestamps. */
     private long agreedOffsetMillis;
 
+    private volatile long aheadMillis;
     private long lastSetMillis;
 
     /** The sum of all decreases of the agreed offset since the last {@link #takeStepBack}. */
@@ -68,7 +69,7 @@ public final class PhysicalClock {
 
     /** Returns how far the own clock is ahead of the median, or behind if negative; 0 within the tolerance. */
     public long aheadMillis() {
-        return ownOffsetMillis - agreedOffsetMillis;
+        return aheadMillis;
     }
 
     /** Returns the time for lifetimes: the steady time plus the time for which the machine was suspended. */
@@ -149,5 +150,6 @@ public final class PhysicalClock {
         long agreed = Math.abs(median - ownOffsetMillis) <= TOLERANCE_MILLIS ? ownOffsetMillis : median;
         steppedBackMillis += Math.max(0, agreedOffsetMillis - agreed);
         agreedOffsetMillis = agreed;
+        aheadMillis = ownOffsetMillis - agreed;
     }
 }

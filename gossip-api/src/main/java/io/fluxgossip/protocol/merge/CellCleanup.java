@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Update;
 import java.util.List;
 
 /**
@@ -18,11 +19,17 @@ interface CellCleanup {
      * Called after a cell has changed in the {@link MergedStore}.
      *
      * @param entry the new state of the cell; it has no value if the cell was deleted or has expired
+     * @param before the cells of the key before the changes that this one is part of
      */
-    void onCellChanged(Slot slot, Entry entry);
+    void onCellChanged(Slot slot, Entry entry, Cells before);
 
-    /** Called before {@link #onCellChanged} if the cell had a value, with the entry that replaces that value. */
-    default void onValueReplaced(Entry previous, Entry replacement) {}
+    /** Called before {@link #onCellChanged} with each update that removes the value of a cell. */
+    default void onValueRemoved(Update update) {}
+
+    /** Removes cells from the {@link MergedStore} that only it has kept, and returns their slots. */
+    default List<Slot> releaseKeptCells() {
+        return List.of();
+    }
 
     /** Runs one cleanup pass, and returns the writes that this node has to apply. */
     List<PendingWrite> collectWrites();

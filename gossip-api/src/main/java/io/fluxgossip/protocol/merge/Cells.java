@@ -34,4 +34,11 @@ interface Cells {
      * writing a delete.
      */
     List<Entry> redundantCells(Slot slot);
+
+    /**
+     * Whether a received cell would make a held cell of another writer unnecessary.
+     *
+     * @throws RuntimeException if the value cannot be decoded as a cell
+     */
+    boolean isAnyReplacedBy(Slot slot, Entry entry);
 }

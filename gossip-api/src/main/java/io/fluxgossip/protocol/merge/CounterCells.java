@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       the {@link Dot} that identifies the writer's last write. The original cell is then <i>accounted for</i>: it is
  *       ignored, and expires. If several members absorb the same cell, or the writer returns and continues, there are
  *       several counts for one writer, and only the one with the newest dot is added.
- *   <li>Counts that were absorbed long ago (twice {@code tombstoneTtl}) are added up into the <i>base</i>. The base is
+ *   <li>Counts that were absorbed long ago (see {@link Retention}) are added up into the <i>base</i>. The base is
  *       stored as the count of a pseudo-writer, whose dot number is the time up to which it includes all absorbed
  *       counts. So the latest base wins, and remaining copies of the counts in it are recognized and ignored.
  * </ol>
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * cell of B:  own 0, absorbed [5 at (A, 3), base 40]
  * cell of C:  own 2 at (C, 7)                        value = 40 + 5 + 0 + 2
  * </pre>
+ *
+ * <p>Invariant: a count is given up only for one that contains it. A peer may report that a cell has expired before
+ * the cell that has absorbed it arrives. The replica then removes the cell, and this class keeps it as <i>removed</i>.
  */
 final class CounterCells implements Cells {
 
@@ -76,8 +81,10 @@ final class CounterCells implements Cells {
      *
      * @param amount the total of the additions of the cell's own writer
      * @param absorbed the counts that the cell has absorbed, by writer ID
+     * @param isRemoved whether the replica no longer holds the cell
      */
-    private record CounterCell(Entry entry, Dot dot, long amount, Map<Long, Count> absorbed) implements Cell {
+    private record CounterCell(Entry entry, Dot dot, long amount, Map<Long, Count> absorbed, boolean isRemoved)
+            implements Cell {
 
         static CounterCell decode(Entry entry, Bytes value) {
             Unpacker in = new Unpacker(value);
@@ -88,7 +95,11 @@ final class CounterCells implements Cells {
                 Dot absorbedDot = new Dot(in.readFixed64(), in.readVarint());
                 absorbed.put(absorbedDot.writer(), new Count(absorbedDot, in.readSignedVarint(), in.readVarint()));
             }
-            return new CounterCell(entry, dot, amount, absorbed);
+            return new CounterCell(entry, dot, amount, absorbed, false);
+        }
+
+        CounterCell removed() {
+            return new CounterCell(entry, dot, amount, absorbed, true);
         }
 
         Count ownCount() {
@@ -108,14 +119,64 @@ final class CounterCells implements Cells {
     }
 
     private CounterCells(List<CounterCell> cells) {
-        this.cells = cells;
         this.absorbed = CausalContext.of(
                 cells.stream().flatMap(cell -> cell.absorbed.values().stream()).map(Count::dot));
+        this.cells = cells.stream()
+                .filter(cell -> !(cell.isRemoved && isAccountedFor(cell)))
+                .toList();
     }
 
     @Override
     public CounterCells with(Slot slot, Entry entry) {
-        return new CounterCells(Cell.withEntry(cells, entry, CounterCell::decode));
+        List<CounterCell> updated = Cell.withEntry(cells, entry, CounterCell::decode);
+        if (entry.isTombstone()) {
+            Cell.findByWriter(Slot.writerOf(entry.key()), cells)
+                    .filter(cell -> !cell.entry.expires())
+                    .ifPresent(cell -> updated.add(cell.removed()));
+        }
+        return new CounterCells(updated);
+    }
+
+    /** Whether a cell still counts that the replica no longer holds. */
+    boolean hasRemovedCells() {
+        return cells.stream().anyMatch(CounterCell::isRemoved);
+    }
+
+    /** Returns the removed cells that are older than the base, which may contain them without naming them. */
+    List<Entry> removedBeforeBase() {
+        Count base = newestCounts().get(BASE_WRITER);
+        return cells.stream()
+                .filter(cell -> cell.isRemoved && base != null)
+                .map(CounterCell::entry)
+                .filter(entry -> TimeUnit.MILLISECONDS.toMinutes(entry.writtenMillis())
+                        <= Objects.requireNonNull(base).dot.number())
+                .toList();
+    }
+
+    CounterCells without(Entry cell) {
+        return new CounterCells(Cell.withEntry(cells, cell.over(), CounterCell::decode));
+    }
+
+    @Override
+    public boolean isAnyReplacedBy(Slot slot, Entry entry) {
+        CounterCells after = with(slot, entry);
+        return cells.stream().anyMatch(cell -> !isAccountedFor(cell) && after.isAccountedFor(cell));
+    }
+
+    /**
+     * Whether the base differs from what the counts of an earlier state add up to. Then it was built by members from
+     * which this node was cut off for longer than counts are kept apart, and may lack counts that it hides.
+     */
+    boolean hasBaseInConflictWith(CounterCells earlier) {
+        Count base = newestCounts().get(BASE_WRITER);
+        Map<Long, Count> replaced = earlier.newestCounts();
+        if (base == null || base.equals(replaced.get(BASE_WRITER))) {
+            return false;
+        }
+        Count earlierBase = replaced.get(BASE_WRITER);
+        replaced.values()
+                .removeIf(count -> count.isIncludedIn(earlierBase) || count.absorbedAtMinutes > base.dot.number());
+        return !replaced.isEmpty() && !sum(replaced.values()).equals(BigInteger.valueOf(base.amount));
     }
 
     @Override
@@ -174,8 +235,11 @@ final class CounterCells implements Cells {
                 .toBytes();
     }
 
-    /** Whether the newest count of a writer is an absorbed copy that is not part of the base yet. */
+    /** Whether the newest count of a writer is in a removed cell, or is a copy that is not part of the base yet. */
     boolean isAbsorbed(long writer) {
+        if (Cell.findByWriter(writer, cells).filter(CounterCell::isRemoved).isPresent()) {
+            return true;
+        }
         boolean hasAbsorbedCopy = absorbed.covers(new Dot(writer, 1));
         if (!hasAbsorbedCopy) {
             return false;
@@ -209,31 +273,33 @@ final class CounterCells implements Cells {
      * addition to those that it has absorbed before; null if it can absorb no further cell.
      *
      * @param write a write under an ID that is used for absorbing only, since the cell's own amount is set to 0
-     * @param maxAbsorbed maximum number of counts to absorb into one cell; further writers keep their own cells
      * @param isDeparted tests whether the writer of a cell has departed
+     * @param absorbsRemoved whether removed cells are absorbed too, whoever has written them
      * @param nowMinutes the current time, in minutes since the epoch
-     * @param baseUpToMinutes counts that were absorbed up to this time are folded into the base, since all members
-     *     know them and their original cells have been removed
      */
     @Nullable
     Bytes encodeAbsorption(
-            Dot write, int maxAbsorbed, Predicate<Entry> isDeparted, long nowMinutes, long baseUpToMinutes) {
+            Dot write, Predicate<Entry> isDeparted, boolean absorbsRemoved, long nowMinutes, Retention retention) {
         CounterCell own = Cell.findByWriter(write.writer(), cells).orElse(null);
         Map<Long, Count> counts = new TreeMap<>(own == null ? Map.of() : own.absorbed);
-        boolean hasAbsorbedMore = false;
+        Count base = foldedBase(nowMinutes, retention);
+        counts.values().removeIf(count -> count.isIncludedIn(base));
+        // A clock that is behind must not date a count into the base.
+        long absorbedAtMinutes = base == null ? nowMinutes : Math.max(nowMinutes, base.dot.number() + 1);
+        boolean hasAbsorbedMore = own != null && own.isRemoved && absorbsRemoved;
         for (CounterCell cell : cells) {
-            boolean fits = counts.size() + cell.absorbed.size() < maxAbsorbed;
-            if (fits && !cell.isWrittenBy(write.writer()) && isDeparted.test(cell.entry) && !isAccountedFor(cell)) {
+            boolean fits = counts.size() + cell.absorbed.size() < retention.maxInCell();
+            boolean isDue = cell.isRemoved ? absorbsRemoved : isDeparted.test(cell.entry);
+            if (fits && isDue && !cell.isWrittenBy(write.writer()) && !isAccountedFor(cell)) {
                 hasAbsorbedMore = true;
                 cell.absorbed.forEach((writer, count) -> counts.merge(writer, count, Count::newer));
-                counts.merge(cell.dot.writer(), new Count(cell.dot, cell.amount, nowMinutes), Count::newer);
+                counts.merge(cell.dot.writer(), new Count(cell.dot, cell.amount, absorbedAtMinutes), Count::newer);
             }
         }
         if (!hasAbsorbedMore) {
             return null;
         }
         counts.remove(write.writer());
-        Count base = baseUpTo(baseUpToMinutes);
         if (base != null) {
             counts.put(BASE_WRITER, base);
             counts.values().removeIf(count -> count.isIncludedIn(base));
@@ -242,13 +308,20 @@ final class CounterCells implements Cells {
     }
 
     /**
-     * Returns a base that includes all counts that were absorbed up to this time. If there is nothing to add, or the
+     * Returns a base that includes all counts that need not be kept apart any more. If there is nothing to add, or the
      * sum would overflow a {@code long}, returns the current base, which may be null.
      */
-    private @Nullable Count baseUpTo(long upToMinutes) {
+    private @Nullable Count foldedBase(long nowMinutes, Retention retention) {
         Map<Long, Count> toFold = newestCounts();
         Count currentBase = toFold.remove(BASE_WRITER);
-        toFold.values().removeIf(count -> count.isIncludedIn(currentBase) || count.absorbedAtMinutes > upToMinutes);
+        toFold.values().removeIf(count -> count.isIncludedIn(currentBase) || count.absorbedAtMinutes == NOT_ABSORBED);
+        long upToMinutes = retention.foldUpTo(
+                toFold.values().stream()
+                        .mapToLong(Count::absorbedAtMinutes)
+                        .sorted()
+                        .toArray(),
+                nowMinutes);
+        toFold.values().removeIf(count -> count.absorbedAtMinutes > upToMinutes);
         if (toFold.isEmpty()) {
             return currentBase;
         }

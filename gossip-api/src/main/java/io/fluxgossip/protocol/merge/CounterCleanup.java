@@ -5,6 +5,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.context.PendingWrite;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,17 +28,10 @@ final class CounterCleanup implements CellCleanup {
     /** Additional time that this node waits for each member that was started before it. */
     private static final long DELAY_PER_OLDER_MEMBER_MILLIS = 3_000;
 
-    /** Assumed size of an absorbed count in a cell: 8 bytes for the writer ID, and 20 for its three varints. */
-    private static final int ABSORBED_COUNT_BYTES = 28;
-
     private final MergedStore store;
     private final Writers writers;
-
-    /** Time for which an absorbed count stays separate. After that it is added to one sum, the counter's base. */
-    private final long retentionMinutes;
-
-    /** Maximum number of absorbed counts in one cell; they may take half of {@code maxEntryBytes}. */
-    private final int maxAbsorbed;
+    private final Retention retention;
+    private final Runnable onConflict;
 
     /** The counters in which a writer has a cell, by writer ID. Cells with a lifetime are left to expire instead. */
     private final Map<Long, Set<Slot>> slotsByWriter = new HashMap<>();
@@ -45,17 +39,28 @@ final class CounterCleanup implements CellCleanup {
     /** The counters in which another member has absorbed the count of this node, although this node is up. */
     private final Set<Slot> toReclaim = new LinkedHashSet<>();
 
-    /** @param maxEntryBytes the topic's limit for the key and the value of an entry together */
-    CounterCleanup(MergedStore store, Writers writers, long retentionMinutes, int maxEntryBytes) {
+    /** The counters with a cell that the replica has removed too early, with the time of that; oldest first. */
+    private final Map<Slot, Long> removedSinceMillis = new LinkedHashMap<>();
+
+    /** @param onConflict runs when a base of other members may have replaced additions */
+    CounterCleanup(MergedStore store, Writers writers, Retention retention, Runnable onConflict) {
         this.store = store;
         this.writers = writers;
-        this.retentionMinutes = retentionMinutes;
-        this.maxAbsorbed = maxEntryBytes / ABSORBED_COUNT_BYTES / 2;
+        this.retention = retention;
+        this.onConflict = onConflict;
     }
 
     @Override
-    public void onCellChanged(Slot slot, Entry entry) {
+    public void onCellChanged(Slot slot, Entry entry, Cells before) {
         long writer = Slot.writerOf(entry.key());
+        if (cellsOf(slot).hasRemovedCells()) {
+            removedSinceMillis.putIfAbsent(slot, writers.nowMillis());
+        } else {
+            removedSinceMillis.remove(slot);
+        }
+        if (writers.hasSeenFailure() && cellsOf(slot).hasBaseInConflictWith((CounterCells) before)) {
+            onConflict.run();
+        }
         if (cellsOf(slot).isAbsorbed(writers.ownId())) {
             toReclaim.add(slot);
         }
@@ -78,7 +83,8 @@ final class CounterCleanup implements CellCleanup {
 
     @Override
     public List<PendingWrite> collectWrites() {
-        Set<Slot> toAbsorb = new LinkedHashSet<>();
+        List<Slot> overdue = overdueSlots();
+        Set<Slot> toAbsorb = new LinkedHashSet<>(overdue);
         slotsByWriter.forEach((writer, slots) -> {
             if (toAbsorb.size() < BATCH_SIZE && isDueForAbsorption(writer)) {
                 List<Slot> batch = slots.stream().limit(BATCH_SIZE).toList();
@@ -89,13 +95,38 @@ final class CounterCleanup implements CellCleanup {
             }
         });
         List<PendingWrite> writes = new ArrayList<>();
-        toAbsorb.forEach(slot -> absorb(slot, writes));
+        toAbsorb.forEach(slot -> absorb(slot, overdue.contains(slot), writes));
         toReclaim.stream().limit(BATCH_SIZE).toList().forEach(slot -> reclaim(slot, writes));
         return writes;
     }
 
     private CounterCells cellsOf(Slot slot) {
         return (CounterCells) store.cellsOf(slot.key());
+    }
+
+    /** Returns counters with a removed cell, if the cell that has absorbed it should have arrived by this time. */
+    private List<Slot> overdueSlots() {
+        return removedSinceMillis.entrySet().stream()
+                .takeWhile(since -> writers.hasCaughtUpSince(since.getValue()))
+                .limit(BATCH_SIZE)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** An overdue cell is part of the base if it is older than that. {@link #collectWrites} absorbs the others. */
+    @Override
+    public List<Slot> releaseKeptCells() {
+        List<Slot> changed = new ArrayList<>();
+        for (Slot slot : overdueSlots()) {
+            for (Entry cell : cellsOf(slot).removedBeforeBase()) {
+                store.replace(slot, cellsOf(slot).without(cell), cell.over());
+                changed.add(slot);
+            }
+            if (!cellsOf(slot).hasRemovedCells()) {
+                removedSinceMillis.remove(slot);
+            }
+        }
+        return changed;
     }
 
     /**
@@ -112,15 +143,14 @@ final class CounterCleanup implements CellCleanup {
     }
 
     /** Adds the write that absorbs the cells of departed writers in one counter, if there are any. */
-    private void absorb(Slot slot, List<PendingWrite> writes) {
-        long nowMinutes = TimeUnit.MILLISECONDS.toMinutes(writers.nowMillis());
+    private void absorb(Slot slot, boolean absorbsRemoved, List<PendingWrite> writes) {
         Bytes cell = cellsOf(slot)
                 .encodeAbsorption(
                         writers.nextDot(writers.absorberId()),
-                        maxAbsorbed,
                         entry -> !entry.expires() && isDueForAbsorption(Slot.writerOf(entry.key())),
-                        nowMinutes,
-                        nowMinutes - retentionMinutes);
+                        absorbsRemoved,
+                        TimeUnit.MILLISECONDS.toMinutes(writers.nowMillis()),
+                        retention);
         if (cell != null) {
             writes.add(PendingWrite.thatFreesRoom(slot.cellKey(writers.absorberId()), cell));
         }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link Store} from which applications read a merging topic. The replica of such a topic holds one entry per key
  * and writer, a <i>cell</i>. This store groups the cells by the application's key, and shows one merged entry for each.
  *
- * <p>{@link MergedTopic} applies changes within the loop. Each batch of changes publishes a new immutable snapshot, so
+ * <p>{@link MergedTopic} applies the changes. Each batch of changes publishes a new immutable snapshot, so
  * any thread may read without locking.
  */
 public final class MergedStore implements Store {
@@ -40,17 +41,32 @@ public final class MergedStore implements Store {
      *
      * @param shownCount number of keys for which readers see a value
      */
-    private record Snapshot(HashTrie<Bytes, MergedKey> keys, int shownCount) {}
+    private record Snapshot(HashTrie<Bytes, MergedKey> keys, int shownCount) {
+        Cells cellsOf(Bytes key, MergeKind kind) {
+            MergedKey merged = keys.get(key);
+            return merged == null ? kind.emptyCells() : merged.cells();
+        }
+    }
 
     MergedStore(MergeKind kind) {
         this.kind = kind;
     }
 
-    // Called within the loop
+    // Changes
 
     Cells cellsOf(Bytes key) {
-        MergedKey merged = snapshot.keys.get(key);
-        return merged == null ? kind.emptyCells() : merged.cells();
+        return snapshot.cellsOf(key, kind);
+    }
+
+    /** Returns the cells that each key has at this moment, whatever changes later. */
+    Function<Bytes, Cells> currentCells() {
+        Snapshot current = snapshot;
+        return key -> current.cellsOf(key, kind);
+    }
+
+    /** Replaces the cells of a key, because of a change of this cell. */
+    void replace(Slot slot, Cells cells, Entry changedCell) {
+        snapshot = withCells(snapshot, slot, cells, changedCell);
     }
 
     /** Returns the register of a key, or of one element of a set. Must not be called for a topic of counters. */
@@ -70,7 +86,7 @@ public final class MergedStore implements Store {
         for (Entry cell : cells) {
             try {
                 Slot slot = Slot.fromCellKey(cell.key());
-                next = withCell(next, slot, cell);
+                next = withCells(next, slot, next.cellsOf(slot.key(), kind).with(slot, cell), cell);
                 slots.put(cell, slot);
             } catch (RuntimeException malformed) {
                 onMalformed.accept(cell, malformed);
@@ -80,10 +96,9 @@ public final class MergedStore implements Store {
         return slots;
     }
 
-    private Snapshot withCell(Snapshot current, Slot slot, Entry cell) {
+    private Snapshot withCells(Snapshot current, Slot slot, Cells cellsAfter, Entry cell) {
         MergedKey before = current.keys.get(slot.key());
-        Cells cellsBefore = before == null ? kind.emptyCells() : before.cells();
-        Cells cellsAfter = cellsBefore.with(slot, cell);
+        Cells cellsBefore = current.cellsOf(slot.key(), kind);
         MergedKey after = new MergedKey(slot.key(), cellsAfter, cell, before, largeSets);
         if (cellsAfter.isEmpty()) {
             removedKeys.put(slot.key(), after.entry());

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * key instead of keeping the latest one. For that, each writer stores its contribution to a key in an entry of its own,
  * a <i>cell</i>, and the replica spreads cells like any other entries.
  *
- * <p>The node calls this class within the loop, for three jobs:
+ * <p>The node calls this class for three jobs:
  *
  * <ul>
  *   <li>Writing: {@code add}, {@code put} and {@code remove} turn an operation of the application into a write to this
@@ -35,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class MergedTopic {
-
-    /** The count of a departed writer is kept apart from others for this many times {@code tombstoneTtl}. */
-    private static final int RETENTION_IN_TOMBSTONE_TTLS = 2;
 
     /** If {@link #collectCleanupWrites} returns this many writes or more, further ones may be waiting. */
     public static final int CLEANUP_BATCH_SIZE = CellCleanup.BATCH_SIZE;
@@ -55,26 +55,29 @@ public final class MergedTopic {
     /** The keys of owned cells that this node wrote before it reopened the topic. The next cleanup deletes them. */
     private final Set<Bytes> staleOwnedCells = new LinkedHashSet<>();
 
+    /** The cells that {@link #load} has merged, until the topic is opened. */
+    private List<Entry> loaded = List.of();
+
+    private BooleanSupplier hasRefusedCells = () -> false;
+
     /**
      * Creates an empty topic, which is filled by {@link #load} and {@link #onOpened}.
      *
      * @param onMalformed receives the entries that cannot be decoded as cells; they are ignored
+     * @param onConflict runs when a partition has lasted so long that a counter may have lost additions
      */
     public MergedTopic(
             MergeSettings settings,
             TopicConfig config,
             WriterPresence presence,
-            BiConsumer<Entry, RuntimeException> onMalformed) {
+            BiConsumer<Entry, RuntimeException> onMalformed,
+            Runnable onConflict) {
         this.settings = settings;
         this.presence = presence;
         this.writers = new Writers(presence);
         this.store = new MergedStore(settings.kind());
         this.cleanup = settings.kind() == MergeKind.COUNTER
-                ? new CounterCleanup(
-                        store,
-                        writers,
-                        RETENTION_IN_TOMBSTONE_TTLS * config.tombstoneTtl().toMinutes(),
-                        config.limits().maxEntryBytes())
+                ? new CounterCleanup(store, writers, Retention.of(config), onConflict)
                 : new RegisterCleanup(store, writers);
         this.onMalformed = onMalformed;
     }
@@ -88,20 +91,47 @@ public final class MergedTopic {
         List<Entry> held = new ArrayList<>();
         cells.liveEntries().forEach(held::add);
         store.apply(held, onMalformed);
+        loaded = held;
     }
 
     /**
      * Called when the topic has been opened: makes this node a writer, and merges all cells of the replica.
      *
      * @param origin the origin of this node's writes to the topic
-     * @param replica the cells; its tombstones are applied too, since cells may have ended after {@link #load}
+     * @param replica the cells. Those that have ended since {@link #load} are removed from the store
      * @return an update for each key whose merged value may have changed
      */
     public List<Update> onOpened(long nowMillis, NodeId origin, Replica replica) {
         writers.onOpened(nowMillis, origin);
-        List<Entry> held = new ArrayList<>(replica.tombstonesAndExpiring());
+        replica.capacity().setReplacementTest(this::replacesHeldCell);
+        hasRefusedCells = replica::hasRefusedWrites;
+        List<Entry> held = new ArrayList<>();
+        loaded.stream()
+                .filter(cell -> replica.get(cell.key()) == null)
+                .map(Entry::over)
+                .forEach(held::add);
+        loaded = List.of();
+        held.addAll(replica.tombstonesAndExpiring());
         replica.liveEntries().forEach(held::add);
         return toKeyUpdates(applyCells(held), Map.of());
+    }
+
+    private boolean replacesHeldCell(Entry cell) {
+        try {
+            Slot slot = Slot.fromCellKey(cell.key());
+            return store.cellsOf(slot.key()).isAnyReplacedBy(slot, cell);
+        } catch (RuntimeException malformed) {
+            return false;
+        }
+    }
+
+    private boolean isCell(Entry entry) {
+        try {
+            settings.kind().emptyCells().with(Slot.fromCellKey(entry.key()), entry);
+            return true;
+        } catch (RuntimeException malformed) {
+            return false;
+        }
     }
 
     /**
@@ -114,8 +144,12 @@ public final class MergedTopic {
         Map<Bytes, Entry> previousByKey = needsPrevious ? mergedEntriesOf(cellUpdates) : Map.of();
         for (Update update : cellUpdates) {
             Entry previous = update.previous();
-            if (previous != null && !previous.isTombstone() && update.entry() != null) {
-                cleanup.onValueReplaced(previous, update.entry());
+            Entry entry = update.entry();
+            if (previous != null
+                    && !previous.isTombstone()
+                    && (entry == null || entry.isTombstone())
+                    && isCell(previous)) {
+                cleanup.onValueRemoved(update);
             }
         }
         List<Entry> cells = cellUpdates.stream().flatMap(MergedTopic::cellAfter).toList();
@@ -157,11 +191,12 @@ public final class MergedTopic {
 
     /** Applies cells to the store, records what has to be cleaned up later, and returns the slots of the cells. */
     private Collection<Slot> applyCells(List<Entry> cells) {
+        Function<Bytes, Cells> before = store.currentCells();
         Map<Entry, Slot> slots = store.apply(cells, onMalformed);
         slots.forEach((cell, slot) -> {
             long writer = Slot.writerOf(cell.key());
             writers.recordOrigin(writer, cell);
-            cleanup.onCellChanged(slot, cell);
+            cleanup.onCellChanged(slot, cell, before.apply(slot.key()));
             boolean isOwnedValue = cell.isOwned() && !cell.isTombstone();
             if (isOwnedValue && writers.isEarlierOwnWriter(writer, cell.origin())) {
                 staleOwnedCells.add(cell.key());
@@ -175,6 +210,14 @@ public final class MergedTopic {
 
     // Cleanup
 
+    /** Gives up the removed cells that are part of a base, and returns an update for each key that this changes. */
+    public List<Update> releaseKeptCells() {
+        Store.UpdateResolver before = store.updateResolver();
+        return toKeyUpdates(cleanup.releaseKeptCells(), Map.of()).stream()
+                .map(update -> new Update(update.key(), null, before.entryAfter(update), false))
+                .toList();
+    }
+
     /**
      * Runs one cleanup pass, and returns the writes that this node has to apply so that cells do not pile up; none if
      * it has no right to write. Call it every second, and again at once if it has returned at least
@@ -183,7 +226,7 @@ public final class MergedTopic {
      * @param propagationMillis the longest time that a write takes to reach all members if there is no partition
      */
     public List<PendingWrite> collectCleanupWrites(long nowMillis, long propagationMillis) {
-        writers.startPass(nowMillis, propagationMillis);
+        writers.startPass(nowMillis, propagationMillis, hasRefusedCells.getAsBoolean());
         if (!presence.mayWrite()) {
             return List.of();
         }
@@ -266,8 +309,8 @@ public final class MergedTopic {
         // Null if there is no write of another writer to replace; then a plain delete of this node's cell is enough.
         Bytes removal = register.encodeReplacement(
                 writers.nextDot(writers.ownId()), null, writers::isForgotten, writers::isOld);
-        return new PendingWrite(
-                slot.cellKey(writers.ownId()), removal, removal == null ? null : settings.removalLease(), null);
+        Lease lease = removal == null ? null : settings.removalLease();
+        return new PendingWrite(slot.cellKey(writers.ownId()), removal, lease, null, /* freesRoom= */ true, false);
     }
 
     private PendingWrite ownCellWrite(Slot slot, @Nullable Bytes encodedCell) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -100,6 +101,17 @@ final class RegisterCells implements Cells {
         return replaced.covers(cell.dot);
     }
 
+    @Override
+    public boolean isAnyReplacedBy(Slot slot, Entry entry) {
+        RegisterCells after = with(slot, entry);
+        return cells.stream().anyMatch(cell -> !isReplaced(cell) && after.isReplaced(cell));
+    }
+
+    /** Whether a held cell replaces a cell that has been deleted. */
+    boolean replaces(Entry deleted) {
+        return isReplaced(RegisterCell.decode(deleted, Objects.requireNonNull(deleted.value())));
+    }
+
     /** Returns the encoded list of siblings, in the order of their versions; null if there are none. */
     @Override
     public @Nullable Bytes mergedValue() {
@@ -126,7 +138,8 @@ final class RegisterCells implements Cells {
 
     /**
      * Returns the encoded cell for a write that replaces all cells held here. Its context consists of their dots and of
-     * the dots in their contexts.
+     * the dots in their contexts. The hidden value of an absent owner is not replaced, since the application has not
+     * seen it.
      *
      * @param value the new value; null for a removal
      * @param isForgotten tests whether no cell of a writer can arrive any more; then its dots are not inherited
@@ -141,7 +154,9 @@ final class RegisterCells implements Cells {
             cell.context.stream()
                     .filter(dot -> !dropsContext && !isForgotten.test(dot.writer()))
                     .forEach(dot -> context.merge(dot.writer(), dot.number(), Math::max));
-            context.merge(cell.dot.writer(), cell.dot.number(), Math::max);
+            if (cell.entry.isShown()) {
+                context.merge(cell.dot.writer(), cell.dot.number(), Math::max);
+            }
         }
         context.remove(write.writer());
         return value == null && context.isEmpty() ? null : encode(write, context, value);

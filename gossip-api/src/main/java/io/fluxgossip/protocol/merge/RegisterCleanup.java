@@ -3,11 +3,13 @@ package io.fluxgossip.protocol.merge;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.WriterPresence.Status;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Garbage collection for a topic of registers or sets. Each writer keeps its last value for a key in an entry of its
@@ -15,8 +17,8 @@ import java.util.Map;
  * value another writer has replaced.
  *
  * <p>Each writer deletes its own cells. The cells of a departed writer are deleted by another member, the oldest first.
- * If that writer turns out to be up, and a delete has removed a newer value than the deleting member knew, the writer
- * writes that value again.
+ * If that writer was only cut off, the delete may remove a newer value than the deleting member knew. The writer then
+ * writes that value again, and the nodes that held it do so if the writer has departed.
  */
 final class RegisterCleanup implements CellCleanup {
 
@@ -31,8 +33,8 @@ final class RegisterCleanup implements CellCleanup {
 
     private record Candidate(Slot slot, Entry cell, long sinceMillis) {}
 
-    /** The values of this node's cells that another member has deleted without having seen them, by cell key. */
-    private final Map<Bytes, Bytes> toRestore = new LinkedHashMap<>();
+    /** The cells that a member has deleted without having seen them, by cell key. */
+    private final Map<Bytes, Entry> toRestore = new LinkedHashMap<>();
 
     RegisterCleanup(MergedStore store, Writers writers) {
         this.store = store;
@@ -40,7 +42,7 @@ final class RegisterCleanup implements CellCleanup {
     }
 
     @Override
-    public void onCellChanged(Slot slot, Entry entry) {
+    public void onCellChanged(Slot slot, Entry entry, Cells before) {
         if (entry.isTombstone()) {
             candidates.remove(entry.key());
         } else {
@@ -60,21 +62,31 @@ final class RegisterCleanup implements CellCleanup {
         candidates.put(cell.key(), new Candidate(slot, cell, writers.nowMillis()));
     }
 
+    /** An old delete arrives without the age of what it has deleted, so the time of the partition has to decide. */
     @Override
-    public void onValueReplaced(Entry previous, Entry replacement) {
-        boolean isPermanentValueDeleted =
-                replacement.isTombstone() && !replacement.isSameWriteAs(previous) && !previous.expires();
-        if (isPermanentValueDeleted
-                && writers.isOwn(Slot.writerOf(previous.key()))
-                && replacement.isConcurrentWith(previous)) {
-            toRestore.put(previous.key(), previous.value());
+    public void onValueRemoved(Update update) {
+        Entry previous = Objects.requireNonNull(update.previous());
+        Entry delete = update.entry();
+        long writer = Slot.writerOf(previous.key());
+        boolean wasUnseen = delete == null
+                ? !update.dropped() && writers.isWrittenWhileCutOff(previous)
+                : !delete.isSameWriteAs(previous)
+                        && !delete.origin().life().equals(previous.origin().life())
+                        && delete.isConcurrentWith(previous);
+        boolean isResponsible = writers.isOwn(writer) || writers.statusOf(writer) != Status.PRESENT;
+        if (wasUnseen && isResponsible && !previous.expires()) {
+            toRestore.put(previous.key(), previous);
         }
     }
 
     @Override
     public List<PendingWrite> collectWrites() {
         List<PendingWrite> writes = new ArrayList<>();
-        toRestore.forEach((cellKey, value) -> writes.add(new PendingWrite(cellKey, value)));
+        toRestore.forEach((cellKey, cell) -> {
+            if (!store.registerOf(Slot.fromCellKey(cellKey)).replaces(cell)) {
+                writes.add(PendingWrite.thatFreesRoom(cellKey, Objects.requireNonNull(cell.value())));
+            }
+        });
         toRestore.clear();
         deleteDueCandidates(writes);
         return writes;

@@ -66,4 +66,9 @@ record SetCells(HashTrie<Bytes, RegisterCells> registers, int size, long checksu
     public List<Entry> redundantCells(Slot slot) {
         return registerOf(slot.element()).redundantCells(slot);
     }
+
+    @Override
+    public boolean isAnyReplacedBy(Slot slot, Entry entry) {
+        return registerOf(slot.element()).isAnyReplacedBy(slot, entry);
+    }
 }

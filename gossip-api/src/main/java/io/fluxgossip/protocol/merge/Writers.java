@@ -60,6 +60,11 @@ final class Writers {
     /** The time at which {@link #failedMemberCount} last changed, or at which the topic was opened. */
     private long failedCountChangedMillis;
 
+    /** The last time at which a member failed while no other one was failed; 0 if none ever has. */
+    private long failureMillis;
+
+    private boolean hasRefusedCells;
+
     /** The sequence number of this node's last write, under either of its IDs. */
     private long lastNumber;
 
@@ -73,7 +78,7 @@ final class Writers {
         ownId = Hashing.hash(origin);
         absorberId = Hashing.mix(ownId);
         failedCountChangedMillis = now;
-        startPass(now, 0);
+        startPass(now, 0, false);
     }
 
     /** Returns the writer ID for the writes of this node's application. */
@@ -100,7 +105,7 @@ final class Writers {
      *
      * @param propagationMillis the longest time that a write takes to reach all members if there is no partition
      */
-    void startPass(long nowMillis, long propagationMillis) {
+    void startPass(long nowMillis, long propagationMillis, boolean hasRefusedCells) {
         this.nowMillis = nowMillis;
         this.propagationMillis = propagationMillis;
         olderMemberCount = presence.olderMemberCount();
@@ -108,6 +113,10 @@ final class Writers {
         if (failed != failedMemberCount) {
             failedCountChangedMillis = nowMillis;
         }
+        if (failed > 0 && failedMemberCount == 0) {
+            failureMillis = nowMillis;
+        }
+        this.hasRefusedCells = hasRefusedCells;
         failedMemberCount = failed;
     }
 
@@ -116,10 +125,11 @@ final class Writers {
         return olderMemberCount;
     }
 
-    /** Learns the origin of a writer from its cell. Tombstones are ignored, since any node may delete a cell. */
+    /** Learns the origin of a writer from its cell, unless another node has deleted the cell or written it again. */
     void recordOrigin(long writer, Entry cell) {
-        if (!cell.isTombstone()) {
-            NodeId origin = cell.origin();
+        NodeId origin = cell.origin();
+        NodeId known = originByWriter.get(writer);
+        if (!cell.isTombstone() && (known == null || known.life().equals(origin.life()))) {
             originByWriter.put(writer, origin);
             latestGenerationByNode.put(origin.life(), Math.max(origin.generation(), latestGeneration(origin)));
         }
@@ -188,6 +198,21 @@ final class Writers {
     boolean isMembershipStable() {
         long requiredMillis = failedMemberCount == 0 ? settleMillis() : forgetMillis();
         return nowMillis - failedCountChangedMillis >= requiredMillis;
+    }
+
+    /** Whether all cells that the members held at that time should have arrived, and none was refused. */
+    boolean hasCaughtUpSince(long millis) {
+        return nowMillis - millis >= settleMillis() && isMembershipStable() && !hasRefusedCells;
+    }
+
+    /** Whether this node may have been cut off from some members since it opened the topic. */
+    boolean hasSeenFailure() {
+        return failureMillis != 0;
+    }
+
+    /** Whether a cell was written after the last partition that this node has seen may have begun. */
+    boolean isWrittenWhileCutOff(Entry cell) {
+        return hasSeenFailure() && cell.writtenMillis() >= failureMillis - MIN_SETTLE_MILLIS;
     }
 
     /** Whether a writer has been gone for the forget time, so that none of its writes is expected to arrive. */

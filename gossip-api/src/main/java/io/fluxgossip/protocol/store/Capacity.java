@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Occupancy;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class Capacity {
     private Limits limits;
 
     private boolean isCatchingUp;
+    private Predicate<Entry> replacesOtherEntries = entry -> false;
 
     // The received entries that were refused since the last call of forgetRefused: the limits that they exceeded, the
     // number of their keys, and the smallest need of a new key and of a larger value.
@@ -62,6 +64,14 @@ public final class Capacity {
 
     void setLimits(Limits newLimits) {
         limits = newLimits;
+    }
+
+    /**
+     * Sets the test for received entries that make others unnecessary, as cells of a merging topic can. Those others
+     * are removed soon, so such an entry needs no room, up to twice the limits of the topic.
+     */
+    public void setReplacementTest(Predicate<Entry> test) {
+        replacesOtherEntries = test;
     }
 
     /**
@@ -176,7 +186,7 @@ public final class Capacity {
     /** Returns whether there is room for a received value, and records it as refused otherwise. */
     boolean admit(Entry entry) {
         Limit limit = exceededBy(entry.key(), entry.payloadBytes());
-        if (limit == null) {
+        if (limit == null || isAdmittedAsReplacement(entry)) {
             return true;
         }
         exceededLimits.add(limit);
@@ -191,6 +201,13 @@ public final class Capacity {
             smallestGrowth = smaller(need, smallestGrowth);
         }
         return false;
+    }
+
+    private boolean isAdmittedAsReplacement(Entry entry) {
+        return valueCount() / 2 < limits.maxKeys()
+                && keyIndex.bytes() / 2 < limits.maxBytes()
+                && keyIndex.heapAccount().budget().hasRoomWithReserve()
+                && replacesOtherEntries.test(entry);
     }
 
     private static Need smaller(Need one, @Nullable Need other) {

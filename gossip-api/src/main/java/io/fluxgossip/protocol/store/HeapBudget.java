@@ -106,6 +106,10 @@ public final class HeapBudget {
         return usedBytes.get() > maxBytes - 2 * (maxBytes / RESERVE_DIVISOR);
     }
 
+    boolean hasRoomWithReserve() {
+        return usedBytes.get() < maxBytes;
+    }
+
     /** Returns an empty account for a topic. */
     Account openAccount(Kind kind) {
         return new Account(kind);

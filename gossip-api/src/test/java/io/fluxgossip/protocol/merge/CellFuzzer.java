@@ -29,8 +29,8 @@ public final class CellFuzzer implements WriterPresence {
             return;
         }
         MergeKind kind = oneOf(List.of(MergeKind.values()), input[0]);
-        MergedTopic topic =
-                new MergedTopic(new MergeSettings(kind, false, 0), TOPIC, new CellFuzzer(), (cell, why) -> {});
+        MergedTopic topic = new MergedTopic(
+                new MergeSettings(kind, false, 0), TOPIC, new CellFuzzer(), (cell, why) -> {}, () -> {});
         topic.onOpened(NOW, SELF, Replica.empty(TOPIC, SELF));
         for (int at = 1; at + 1 < input.length; at += 2 + Byte.toUnsignedInt(input[at + 1])) {
             int writer = input[at] & 7;

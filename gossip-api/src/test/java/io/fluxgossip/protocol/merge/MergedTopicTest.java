@@ -34,6 +34,7 @@ class MergedTopicTest {
     private final class Node implements WriterPresence {
         private final NodeId id;
         private boolean isReadOnly;
+        private int conflicts;
         private final Map<Bytes, Entry> held = new HashMap<>();
         private final List<Entry> refused = new ArrayList<>();
         private final MergedTopic topic;
@@ -41,7 +42,11 @@ class MergedTopicTest {
         Node(String name, MergeKind merge) {
             id = new NodeId(name, 1);
             topic = new MergedTopic(
-                    new MergeSettings(merge, false, 0), CONFIG, this, (entry, fault) -> refused.add(entry));
+                    new MergeSettings(merge, false, 0),
+                    CONFIG,
+                    this,
+                    (entry, fault) -> refused.add(entry),
+                    () -> conflicts++);
             topic.onOpened(nowMillis, id, Replica.empty(CONFIG, id));
         }
 
@@ -200,23 +205,145 @@ class MergedTopicTest {
         assertThat(c.cells()).isOne();
     }
 
-    @Test
-    void writersAreForgottenAfterTwiceTheTimeThatDeletesAreRemembered() {
+    /** Lets writers add 1 and depart at this interval, and returns the bytes that their absorber holds at the end. */
+    private int bytesAfterDepartures(int writers, Duration interval) {
         Node last = new Node("last", MergeKind.COUNTER);
-        for (int i = 0; i < 50; i++) {
-            Node one = new Node("n" + i, MergeKind.COUNTER);
-            one.receive(all(List.copyOf(last.held.values())));
-            last.receive(one.write(one.topic.add(KEY, 1)));
-            markDeparted(one);
-            last.after(Duration.ofHours(6));
+        for (int i = 0; i < writers; i++) {
+            addAndDepart("n" + i, 1, last);
+            last.after(interval);
         }
-        assertThat(last.sum()).isEqualTo(50);
+        assertThat(last.sum()).isEqualTo(writers);
         assertThat(last.cells()).isOne();
-        int bytes = last.held.values().stream()
+        return last.held.values().stream()
                 .filter(entry -> !entry.isTombstone())
                 .mapToInt(Entry::payloadBytes)
                 .sum();
-        assertThat(bytes).as("eight writers and the base").isLessThan(200);
+    }
+
+    private void addAndDepart(String name, long amount, Node... receivers) {
+        Node writer = new Node(name, MergeKind.COUNTER);
+        Entry cell = writer.write(writer.topic.add(KEY, amount));
+        List.of(receivers).forEach(receiver -> receiver.receive(cell));
+        markDeparted(writer);
+    }
+
+    @Test
+    void writersAreForgottenAfterThirtyDays() {
+        assertThat(bytesAfterDepartures(50, Duration.ofDays(4)))
+                .as("eight writers and the base")
+                .isLessThan(200);
+    }
+
+    @Test
+    void writersBeyondTheLast256AreForgottenAfterTwiceTheTimeThatDeletesAreRemembered() {
+        assertThat(bytesAfterDepartures(1_000, Duration.ofMinutes(30))).isLessThan(260 * 14);
+    }
+
+    @Test
+    void sidesOfAPartitionOfThreeWeeksKeepEachAdditionOnce() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        Node b = new Node("b", MergeKind.COUNTER);
+        for (int i = 0; i < 20; i++) {
+            addAndDepart("before" + i, 1_000, a, b);
+            b.receive(all(a.after(Duration.ofDays(3))));
+            a.receive(all(b.after(Duration.ZERO)));
+        }
+        for (int i = 0; i < 20; i++) {
+            addAndDepart("withA" + i, 1, a);
+            addAndDepart("withB" + i, 30, b);
+            a.after(Duration.ofHours(12));
+            b.after(Duration.ofHours(12));
+        }
+
+        meet(a, b);
+
+        assertThat(List.of(a.sum(), b.sum())).containsOnly(20L * 1_031);
+        assertThat(a.conflicts + b.conflicts).isZero();
+    }
+
+    private static void meet(Node a, Node b) {
+        a.receive(all(List.copyOf(b.held.values())));
+        b.receive(all(List.copyOf(a.held.values())));
+    }
+
+    @Test
+    void partitionBeyondTheRetentionIsReported() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        Node b = new Node("b", MergeKind.COUNTER);
+        away = 1;
+        addAndDepart("withA", 1, a);
+        addAndDepart("withB", 100, b);
+        a.after(Duration.ofSeconds(2));
+        b.after(Duration.ofSeconds(2));
+        addAndDepart("late", 1, a);
+        a.after(Duration.ofDays(31));
+
+        meet(a, b);
+
+        assertThat(b.conflicts).isOne();
+    }
+
+    @Test
+    void absorberWhoseClockIsBehindTheBaseLosesNoCount() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        long start = nowMillis;
+        for (int i = 0; i < 3; i++) {
+            addAndDepart("n" + i, 1, a);
+            a.after(Duration.ofDays(31));
+        }
+        nowMillis = start;
+        Node behind = new Node("behind", MergeKind.COUNTER);
+        meet(a, behind);
+
+        addAndDepart("last", 1, behind);
+        behind.after(Duration.ofSeconds(2));
+
+        assertThat(behind.sum()).isEqualTo(4);
+    }
+
+    @Test
+    void cellThatExpiresBeforeItsAbsorberArrivesStillCountsAndIsAbsorbedIfThatNeverComes() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        Node b = new Node("b", MergeKind.COUNTER);
+        Entry five = a.write(a.topic.add(KEY, 5));
+        b.receive(five);
+
+        b.changed(five.over(), five);
+        assertThat(b.sum()).isEqualTo(5);
+
+        Node c = new Node("c", MergeKind.COUNTER);
+        c.receive(all(b.after(Duration.ofMinutes(1))));
+        assertThat(List.of(b.sum(), c.sum())).containsOnly(5L);
+    }
+
+    @Test
+    void writerWhoseCellWasRemovedContinuesFromItsCount() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        Node b = new Node("b", MergeKind.COUNTER);
+        Entry hundred = a.write(a.topic.add(KEY, 100));
+
+        a.changed(hundred.over(), hundred);
+        b.receive(a.write(a.topic.add(KEY, 1)));
+
+        assertThat(b.sum()).isEqualTo(101);
+    }
+
+    @Test
+    void removedCellThatIsPartOfTheBaseCountsOnceInTheEnd() {
+        Node a = new Node("a", MergeKind.COUNTER);
+        Node stale = new Node("stale", MergeKind.COUNTER);
+        stale.isReadOnly = true;
+        addAndDepart("old", 100, a, stale);
+        Entry old = stale.held.values().iterator().next();
+        a.after(Duration.ofSeconds(2));
+        addAndDepart("new", 1, a);
+        stale.receive(all(a.after(Duration.ofDays(31))));
+
+        stale.changed(old.over(), old);
+        stale.after(Duration.ofMinutes(1));
+        stale.topic.releaseKeptCells();
+
+        assertThat(stale.sum()).isEqualTo(101);
     }
 
     /** One node has folded the absorbed cells into a single number, while the other still holds them separately. */
