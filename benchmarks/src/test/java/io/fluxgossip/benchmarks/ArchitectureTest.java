@@ -35,6 +35,7 @@ class ArchitectureTest {
             "jmh",
             "journal",
             "jvm",
+            "ledger",
             "processes",
             "released",
             "scale",
@@ -92,6 +93,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule journalDependsOnlyOnJvm = dependsOnlyOn("journal", "jvm");
+
+    @ArchTest
+    static final ArchRule ledgerDependsOnlyOnJvm = dependsOnlyOn("ledger", "jvm");
 
     @ArchTest
     static final ArchRule releasedDependsOnlyOnJvm = dependsOnlyOn("released", "jvm");

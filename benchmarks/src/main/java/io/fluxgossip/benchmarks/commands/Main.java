@@ -74,6 +74,7 @@ import picocli.CommandLine.TypeConversionException;
         name = "benchmarks",
         description = "Benchmarks for Flux Gossip.",
         mixinStandardHelpOptions = true,
+        subcommands = LedgerCommand.class,
         scope = ScopeType.INHERIT)
 public final class Main {
 

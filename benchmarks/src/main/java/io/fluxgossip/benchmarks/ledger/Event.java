@@ -1,0 +1,68 @@
+package io.fluxgossip.benchmarks.ledger;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.model.Mode;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The events whose costs the ledger measures. {@link Scenarios} describes each. */
+@SuppressWarnings("ImmutableEnumChecker") // The scenarios have no state.
+public enum Event {
+    COLD_START(false, cluster -> Scenarios.coldStart(cluster, 3)),
+    COLD_START_ONE_SEED(false, cluster -> Scenarios.coldStart(cluster, 1)),
+    AFTER_AGREEMENT(false, Scenarios::afterAgreement),
+    IDLE(false, cluster -> Scenarios.idle(cluster, 1)),
+    IDLE_50_TOPICS(false, cluster -> Scenarios.idle(cluster, 50)),
+    JOIN(false, Scenarios::join),
+    SCALE_OUT(false, Scenarios::scaleOut),
+    ROLLING_UPDATE(false, Scenarios::rollingUpdate),
+    SHORT_ABSENCE(true, cluster -> Scenarios.absence(cluster, 8)),
+    LONG_ABSENCE(true, cluster -> Scenarios.absence(cluster, 120)),
+    CRASH(true, Scenarios::crash),
+    DEAD_ADDRESS(true, Scenarios::deadAddress),
+    THIRD_CRASHES(true, Scenarios::thirdCrashes),
+    THIRD_CUT_OFF(true, Scenarios::thirdCutOff),
+    HEAL(true, cluster -> Scenarios.heal(cluster, 0)),
+    HEAL_WITH_WRITES(true, cluster -> Scenarios.heal(cluster, 1_200)),
+    ONE_WRITER(false, Scenarios::oneWriter),
+    PRESENCE_SYNC(false, cluster -> Scenarios.presence(cluster, Mode.sync())),
+    PRESENCE_ASYNC(false, cluster -> Scenarios.presence(cluster, Mode.async(Duration.ofSeconds(1)))),
+    MODE_SWITCH(false, Scenarios::modeSwitch),
+    EXPIRY(false, Scenarios::expiry),
+    ACK_ALL(false, cluster -> Scenarios.acknowledgedWrites(cluster, Ack.all())),
+    ACK_TWO(false, cluster -> Scenarios.acknowledgedWrites(cluster, Ack.of(2))),
+    ALL_SUBSCRIBE(false, Scenarios::allSubscribe),
+    SINGLETON_START(false, Scenarios::singletonStart),
+    SINGLETON_JOIN(false, Scenarios::singletonJoin),
+    HEAP(false, Scenarios::heap);
+
+    private final boolean hasFault;
+    private final Consumer<MeteredCluster> scenario;
+
+    Event(boolean hasFault, Consumer<MeteredCluster> scenario) {
+        this.hasFault = hasFault;
+        this.scenario = scenario;
+    }
+
+    /** Returns whether the event has a cut or a crash, so that its costs depend on {@link Cuts}. */
+    boolean hasFault() {
+        return hasFault;
+    }
+
+    /** Runs the event in a new cluster, and returns its figures by name. */
+    Map<String, BigDecimal> measure(int nodes, long seed, Cuts cuts) {
+        try (MeteredCluster cluster = new MeteredCluster(nodes, seed, cuts)) {
+            scenario.accept(cluster);
+            return cluster.figures();
+        }
+    }
+
+    /** Returns the name on the command line and in the ledger, such as {@code cold-start}. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,101 @@
+package io.fluxgossip.benchmarks.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No event costs much more than the ledger has recorded. */
+class LedgerTest {
+
+    private static final Path RECORDED = Path.of("ledger.txt");
+
+    @TempDir
+    private Path folder = Path.of("replaced");
+
+    @Tag("long")
+    @Test
+    void noCostAmong25NodesExceedsItsRecordedValueByAQuarter() throws IOException {
+        assertCostsAsRecorded(25, List.of(Event.values()), List.of(Cuts.values()));
+    }
+
+    /** Runs the events that depend on the push tree or on the limit of connections, which 25 nodes do not reach. */
+    @Tag("long")
+    @Test
+    void noCostAmong50NodesExceedsItsRecordedValueByAQuarter() throws IOException {
+        List<Event> events = List.of(
+                Event.COLD_START,
+                Event.AFTER_AGREEMENT,
+                Event.IDLE,
+                Event.JOIN,
+                Event.ROLLING_UPDATE,
+                Event.SHORT_ABSENCE,
+                Event.HEAL,
+                Event.ONE_WRITER,
+                Event.ACK_ALL,
+                Event.ACK_TWO,
+                Event.ALL_SUBSCRIBE);
+        assertCostsAsRecorded(50, events, List.of(Cuts.BREAKING));
+    }
+
+    private static void assertCostsAsRecorded(int nodes, List<Event> events, List<Cuts> cuts) throws IOException {
+        Ledger measured = new Ledger();
+        Ledger.Run.all(events, cuts, List.of(1L)).forEach(run -> measured.putAll(Ledger.measure(run, nodes)));
+        assertThat(measured.excessesOver(Ledger.read(RECORDED)))
+                .as("costs have grown; if that is right, record them again: mvn -q package -pl benchmarks -am -Pquick"
+                        + " && java -jar benchmarks/target/benchmarks.jar ledger --nodes " + nodes)
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1000, 1250, false",
+        "1000, 1251, true",
+        "1000, 1, false",
+        "0, 10, false",
+        "0, 11, true",
+        "4.00, 5.00, false",
+        "4.00, 5.01, true",
+        "1.00, 1.50, false",
+        "1.00, 1.51, true",
+        "-, 0, true"
+    })
+    void figureMayGrowByAQuarterOrByASmallAmount(String recorded, String measured, boolean isExcess)
+            throws IOException {
+        assertThat(ledgerWith(measured).excessesOver(ledgerWith(recorded))).hasSize(isExcess ? 1 : 0);
+    }
+
+    @Test
+    void excessNamesTheRunTheSizeAndBothValues() throws IOException {
+        assertThat(ledgerWith("200").excessesOver(ledgerWith("100")))
+                .containsExactly("crash, silent, seed 1, 25 nodes: dials is 200, recorded 100");
+    }
+
+    private Ledger ledgerWith(String value) throws IOException {
+        return Ledger.read(Files.writeString(
+                folder.resolve("ledger.txt"), "event cuts seed figure 25\ncrash silent 1 dials " + value + "\n"));
+    }
+
+    @Test
+    void recordedFileIsWrittenAsItWasRead() throws IOException {
+        assertThat(Ledger.read(RECORDED).toString().lines()).containsExactlyElementsOf(Files.readAllLines(RECORDED));
+    }
+
+    @Test
+    void sameSeedGivesTheSameFigures() {
+        Map<String, BigDecimal> first = Event.CRASH.measure(5, 1, Cuts.SILENT);
+        assertThat(first)
+                .isEqualTo(Event.CRASH.measure(5, 1, Cuts.SILENT))
+                .isNotEqualTo(Event.CRASH.measure(5, 2, Cuts.SILENT))
+                .isNotEqualTo(Event.CRASH.measure(5, 1, Cuts.BREAKING));
+    }
+}

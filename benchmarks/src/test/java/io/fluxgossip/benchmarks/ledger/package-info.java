@@ -1,0 +1,4 @@
+@NullMarked
+package io.fluxgossip.benchmarks.ledger;
+
+import org.jspecify.annotations.NullMarked;
