@@ -55,7 +55,7 @@ public final class MergedTopics {
                         + spec.name() + "'; that node may have opened the topic as another kind: " + fault),
                 () -> warnings.write("counters of topic '" + spec.name()
                         + "' may have lost additions: this node was cut off for longer than twice tombstoneTtl,"
-                        + " and for 30 days or while more than 256 writers of a counter departed"));
+                        + " and for 30 days or while more than 64 writers of a counter departed"));
         merged.load(replica);
         return merged;
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 record Retention(long minMinutes, int maxInCell) {
 
-    static final int KEPT_APART = 256;
+    static final int KEPT_APART = 64;
 
     private static final long USUAL_MINUTES = TimeUnit.DAYS.toMinutes(30);
 

@@ -235,8 +235,8 @@ class MergedTopicTest {
     }
 
     @Test
-    void writersBeyondTheLast256AreForgottenAfterTwiceTheTimeThatDeletesAreRemembered() {
-        assertThat(bytesAfterDepartures(1_000, Duration.ofMinutes(30))).isLessThan(260 * 14);
+    void writersBeyondTheLast64AreForgottenAfterTwiceTheTimeThatDeletesAreRemembered() {
+        assertThat(bytesAfterDepartures(1_000, Duration.ofMinutes(30))).isLessThan(68 * 14);
     }
 
     @Test
