@@ -18,6 +18,7 @@ import io.fluxgossip.model.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Singletons and observers in a cluster with one member of each baseline, none of which knows these features. */
+/** Singletons and observers in a cluster with one member of each baseline, of which the first three lack these features. */
 @NeedsBaselines
 class NewFeaturesAmongBaselinesTest {
 
@@ -130,13 +131,13 @@ class NewFeaturesAmongBaselinesTest {
             cluster.time.advanceTimeBy(ofSeconds(1));
 
             assertThat(written).isCompleted();
-            assertThat(reports.getNow(Map.of()))
-                    .hasSize(versions.size() + 1)
-                    .allSatisfy((name, status) -> assertThat(status)
-                            .isEqualTo(
-                                    name.equals("new1")
-                                            ? MemberTopics.Status.REPORTED
-                                            : MemberTopics.Status.EARLIER_VERSION));
+            Map<String, MemberTopics.Status> expected = new HashMap<>(Map.of("new1", MemberTopics.Status.REPORTED));
+            for (int i = 0; i < versions.size(); i++) {
+                boolean isReported = versions.get(i).reportsTopics();
+                expected.put(
+                        "old" + i, isReported ? MemberTopics.Status.REPORTED : MemberTopics.Status.EARLIER_VERSION);
+            }
+            assertThat(reports.getNow(Map.of())).isEqualTo(expected);
         }
     }
 }

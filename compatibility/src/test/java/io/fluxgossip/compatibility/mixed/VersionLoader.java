@@ -65,6 +65,11 @@ final class VersionLoader extends URLClassLoader {
         return findResource("io/fluxgossip/protocol/message/KeyFindings.class") != null;
     }
 
+    /** Returns whether this version reports its topics to observers; the first three do not. */
+    boolean reportsTopics() {
+        return findResource("io/fluxgossip/MemberTopics.class") != null;
+    }
+
     /** See {@link LibraryMember}. */
     Member start(String name, List<String> seeds, Wire wire, Scheduler time, long randomSeed, boolean isSync) {
         return (Member) create(LibraryMember.class, name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync);
