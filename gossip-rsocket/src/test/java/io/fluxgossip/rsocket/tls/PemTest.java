@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.EnumMap;
+import java.util.Map;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests reading PEM files in the formats of various tools. */
 class PemTest {
+
+    /** An RSA key takes about a second to generate, so the tests share one certificate of each algorithm. */
+    private static final Map<Algorithm, X509Bundle> SHARED = new EnumMap<>(Algorithm.class);
 
     private final Path folder;
 
@@ -34,6 +39,15 @@ class PemTest {
                 .buildSelfSigned();
     }
 
+    private static X509Bundle shared(Algorithm algorithm) throws Exception {
+        X509Bundle bundle = SHARED.get(algorithm);
+        if (bundle == null) {
+            bundle = issued(algorithm);
+            SHARED.put(algorithm, bundle);
+        }
+        return bundle;
+    }
+
     private Path file(String name, String text) throws IOException {
         return Files.writeString(folder.resolve(name), text);
     }
@@ -46,7 +60,7 @@ class PemTest {
     @ParameterizedTest
     @EnumSource(names = {"ecp256", "ecp384", "rsa2048", "ed25519"})
     void aKeyInPkcs8IsRead(Algorithm algorithm) throws Exception {
-        X509Bundle bundle = issued(algorithm);
+        X509Bundle bundle = shared(algorithm);
         assertThat(read(bundle, bundle.getPrivateKeyPEM()).certificate()).isEqualTo(bundle.getCertificate());
     }
 
@@ -54,7 +68,7 @@ class PemTest {
     @ParameterizedTest
     @CsvSource({"rsa2048, RSA", "ecp256, EC", "ecp384, EC"})
     void aKeyInTheFormatOfItsAlgorithmIsRead(Algorithm algorithm, String label) throws Exception {
-        X509Bundle bundle = issued(algorithm);
+        X509Bundle bundle = shared(algorithm);
         byte[] key = PrivateKeyInfo.getInstance(bundle.getKeyPair().getPrivate().getEncoded())
                 .parsePrivateKey()
                 .toASN1Primitive()
@@ -70,7 +84,7 @@ class PemTest {
         X509Bundle bundle = issued(Algorithm.ecp256);
         assertThatThrownBy(() -> read(bundle, issued(Algorithm.ecp256).getPrivateKeyPEM()))
                 .hasMessage("the private key does not fit the certificate of CN=a");
-        assertThatThrownBy(() -> read(bundle, issued(Algorithm.rsa2048).getPrivateKeyPEM()))
+        assertThatThrownBy(() -> read(bundle, shared(Algorithm.rsa2048).getPrivateKeyPEM()))
                 .hasMessageContaining("tls.key holds no private key for its certificate");
         assertThatThrownBy(() -> read(bundle, bundle.getCertificatePEM()))
                 .hasMessageContaining("tls.key holds no private key in PEM format");
