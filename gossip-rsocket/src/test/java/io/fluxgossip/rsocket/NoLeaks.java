@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails a test class that has leaked a buffer. It is registered for all tests of this module. A buffer that is collected
- * late fails a later class, or the whole run; the report shows where the buffer was allocated.
+ * Fails a test class that has leaked a buffer. It is registered for all tests of this module. A buffer that is
+ * collected late fails a later class, or the whole run; the report shows where the buffer was allocated.
  */
 public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Singletons and observers in a cluster with one member of each baseline, of which the first three lack these features. */
+/** Singletons and observers in a cluster with one member of each baseline. The first three lack these features. */
 @NeedsBaselines
 class NewFeaturesAmongBaselinesTest {
 
