@@ -79,13 +79,14 @@
 
     <!-- Which tests run, and how: the fast tier. The profiles below change that; see CONTRIBUTING.md. -->
     <gossip.tier>fast</gossip.tier>
-    <excludedGroups>long</excludedGroups>
-    <!-- Tests with sockets mostly wait. With several forks Maven looks for the tests itself, so .mvn/jvm.config keeps
-      BlockHound out of its JVM. -->
-    <forkCount>3</forkCount>
+    <excludedGroups>long | slow</excludedGroups>
+    <!-- Each fork loads all classes again, so only modules whose tests wait or are many set more than one. With several
+      forks Maven looks for the tests itself, so .mvn/jvm.config keeps BlockHound out of its JVM. -->
+    <test.forks>1</test.forks>
+    <forkCount>${test.forks}</forkCount>
     <!-- In a run of a minute, the optimizing compiler and G1 take more time than they save. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m</test.jvm>
-    <!-- gossip-rsocket, whose tests check for leaked buffers, tracks all of them. That takes a stack trace for each access. -->
+    <!-- gossip-rsocket, whose tests check for leaked buffers, tracks all of them. -->
     <test.leaks>simple</test.leaks>
     <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -520,10 +521,11 @@
             <trimStackTrace>false</trimStackTrace>
             <!--
               AllowRedefinitionToAddDeleteMethods is BlockHound's; the JVM warns that it is deprecated, on the very
-              stream that Surefire speaks on, hence -PrintWarnings. A -Dgossip.seed=... given to Maven reaches the
-              tests by itself.
+              stream that Surefire speaks on, hence -PrintWarnings. Without allowAttachSelf, BlockHound starts a second
+              JVM; without acquireAndReleaseOnly, Netty takes a stack trace for each access to a tracked buffer. A
+              -Dgossip.seed=... given to Maven reaches the tests by itself.
             -->
-            <argLine>-Xmx1500m ${test.jvm} -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=${test.leaks}</argLine>
+            <argLine>-Xmx1500m ${test.jvm} -XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</argLine>
           </configuration>
           <!-- Named, because TestNG (the TCK's) on the class path would make Surefire choose it over JUnit. -->
           <dependencies>
@@ -649,7 +651,7 @@
       </activation>
       <properties>
         <gossip.tier>long</gossip.tier>
-        <groups>long | storm</groups>
+        <groups>long | slow | storm</groups>
       </properties>
     </profile>
 
@@ -681,6 +683,31 @@
         <surefire.includes>io/fluxgossip/rsocket/**/*Test.java</surefire.includes>
       </properties>
     </profile>
+
+    <!-- `mvn verify -DskipLint` compiles without Error Prone and NullAway, which take most of the compiler's time. -->
+    <profile>
+      <id>without-lint</id>
+      <activation>
+        <property>
+          <name>skipLint</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override"/>
+                <showWarnings>false</showWarnings>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <!-- `mvn package -Pquick` builds the jars without tests and linters. -->
     <profile>
       <id>quick</id>

@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.fluxgossip.api</module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -189,9 +190,13 @@
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- `mvn process-test-classes -pl gossip-api -Pmutants`: what could be changed without a fast test that fails. -->
+    <!-- For .ci/mutants, which lists the changes of single instructions that no test notices. -->
     <profile>
       <id>mutants</id>
+      <properties>
+        <mutants.classes>*.protocol.exchange.*,*.protocol.membership.*,*.protocol.store.*</mutants.classes>
+        <excludedGroups>long</excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -206,11 +211,7 @@
               </dependency>
             </dependencies>
             <configuration>
-              <targetClasses>
-                <param>io.fluxgossip.protocol.exchange.*</param>
-                <param>io.fluxgossip.protocol.membership.*</param>
-                <param>io.fluxgossip.protocol.store.*</param>
-              </targetClasses>
+              <targetClasses>${mutants.classes}</targetClasses>
               <targetTests>
                 <param>io.fluxgossip.protocol.*</param>
                 <param>io.fluxgossip.simulator.FullTopicTest</param>
@@ -247,14 +248,6 @@
               </outputFormats>
               <timestampedReports>false</timestampedReports>
             </configuration>
-            <executions>
-              <execution>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

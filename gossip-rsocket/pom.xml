@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.fluxgossip.rsocket</module.name>
+    <test.forks>3</test.forks>
     <test.leaks>paranoid</test.leaks>
   </properties>
 

@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.tck.PublisherVerification;
 import org.reactivestreams.tck.TestEnvironment;
+import org.testng.annotations.Test;
 import reactor.core.scheduler.Schedulers;
 
 /** Checks {@link Topic#changes()} against the rules of Reactive Streams. */
+@Test(groups = "slow")
 public class ChangesTckTest extends PublisherVerification<Change<String, String>> {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

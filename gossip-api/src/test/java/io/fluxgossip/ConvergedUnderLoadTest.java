@@ -59,6 +59,7 @@ class ConvergedUnderLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void convergedStateAdvancesDuringRollingUpdate() {
         try (SimulatedCluster cluster = SimulatedCluster.of(5, 1).latency(ofMillis(1), ofMillis(5))) {
             Load load = new Load(cluster, SPEC);

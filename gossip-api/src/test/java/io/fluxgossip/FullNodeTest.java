@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -184,6 +185,7 @@ class FullNodeTest {
     /** With more unrelated deletes than are remembered exactly, only the refusal itself protects the value. */
     @ParameterizedTest
     @CsvSource({"1, 1", "2000, 1", "1, 5000", "2000, 5000"})
+    @Tag("slow")
     void refusedUpdateThatIsLostWithItsWriterDeletesNothing(int refusedKeys, int unrelatedDeletes) {
         TopicSpec<String, String> spec = SPEC.tombstoneTtl(ofMinutes(1));
         Topic<String, String> first = cluster.node("n1").topic(spec);

@@ -11,9 +11,11 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the number of pushes and cells that merging topics need. */
+@Tag("slow")
 class MergingCostsTest {
 
     private static final Duration WINDOW = Duration.ofMillis(100);

@@ -7,9 +7,11 @@ import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import org.reactivestreams.tck.SubscriberBlackboxVerification;
 import org.reactivestreams.tck.TestEnvironment;
+import org.testng.annotations.Test;
 import reactor.core.scheduler.Schedulers;
 
 /** Checks the subscriber that {@link Topic#putAll} uses against the rules of Reactive Streams. */
+@Test(groups = "slow")
 public class PutAllTckTest extends SubscriberBlackboxVerification<Map.Entry<String, String>> {
 
     public PutAllTckTest() {

@@ -17,6 +17,7 @@ import org.reactivestreams.Publisher;
 import org.reactivestreams.tck.PublisherVerification;
 import org.reactivestreams.tck.TestEnvironment;
 import org.testng.annotations.AfterMethod;
+import org.testng.annotations.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -26,6 +27,7 @@ import reactor.core.scheduler.Schedulers;
  * The rules of Reactive Streams for a stream of states. Such a stream skips states, so the topic is written again after
  * each element, and closed after the last one. Demand and cancellation reach the stream unchanged.
  */
+@Test(groups = "slow")
 public abstract class StateStreamVerification extends PublisherVerification<Object> {
 
     private final Function<Topic<String, String>, Flux<?>> stream;

@@ -151,6 +151,7 @@ class ViewsPerUserTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeAndANewViewOfAnIndexCostTheirGroup() {
         checkIndexCosts(20_000);
     }

@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -233,6 +234,7 @@ class ClassShapesTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("slow")
     void eachJacksonFindsTheKeysAndReadsTheValuesOfTheOther(Object shape) {
         for (int writer = 0; writer < 2; writer++) {
             try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {

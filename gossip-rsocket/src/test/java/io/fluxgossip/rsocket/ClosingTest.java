@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class ClosingTest {
     }
 
     @Test
+    @Tag("slow")
     void aStartThatIsCancelledAtAnyMomentLeavesNoNode() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         for (int i = 0; i < 300; i++) {

@@ -79,6 +79,7 @@ class AgreementTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async"})
+    @Tag("slow")
     void sixteenNodesReportAgreementWithinThreeIntervals(String mode) {
         Duration worst = Duration.ZERO;
         for (long seed = 1; seed <= 50; seed++) {

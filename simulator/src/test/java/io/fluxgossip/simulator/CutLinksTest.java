@@ -10,6 +10,7 @@ import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ class CutLinksTest implements Observer {
 
     @ParameterizedTest
     @CsvSource({"3, true", "3, false", "4, true", "4, false", "5, true", "5, false", "6, true", "7, true", "7, false"})
+    @Tag("slow")
     void singleCutPairCausesNoSuspicion(int nodes, boolean bothWays) {
         start(nodes);
         simulation.cut("n00000", "n00001");

@@ -138,6 +138,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("slow")
     void leavingNodeIsRemovedPromptlyAndNeverReportedAsFailed() {
         simulation.advance(Duration.ofSeconds(10));
         simulation.leave("n00007");

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The measurement behind the page on modes. */
+@Tag("slow")
 class ModeCostsTest {
 
     @Test

@@ -15,6 +15,7 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A delta under any budget is a prefix of the full delta, and the next delta continues where it ends. */
@@ -60,6 +61,7 @@ class BudgetTest {
     }
 
     @Test
+    @Tag("slow")
     void everyBudgetYieldsAFittingPrefixAndReplicasConverge() {
         Replica full = filled(150, 3);
         int all = size(delta(full, replica("empty"), NO_LIMIT));

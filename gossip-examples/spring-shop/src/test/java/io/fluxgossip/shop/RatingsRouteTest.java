@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.MediaType;
 import org.springframework.messaging.rsocket.RSocketRequester;
 
 /** Checks that a plain RSocket client, without Flux Gossip, can read the live table. */
+@Tag("slow")
 class RatingsRouteTest {
 
     @Test

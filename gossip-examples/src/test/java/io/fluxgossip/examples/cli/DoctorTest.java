@@ -242,6 +242,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("slow")
     void certificateRefusedByEitherSideIsReported() throws Exception {
         PemFolder authority = new PemFolder(directory, "authority");
         PemFolder stranger = new PemFolder(directory, "stranger");

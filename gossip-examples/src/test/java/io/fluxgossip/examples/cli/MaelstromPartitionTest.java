@@ -115,6 +115,7 @@ class MaelstromPartitionTest {
     }
 
     @Test
+    @Tag("slow")
     void aSetHoldsWhateverWasAddedToItOnBothSidesOfAPartition() {
         VirtualMaelstrom cluster = new VirtualMaelstrom(5, Duration.ofMillis(100), "--workload", "g-set").start();
         cluster.advance(Duration.ofSeconds(2));

@@ -143,6 +143,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("slow")
     void rumorPayloadsMatchStopRule() {
         JsonNode found = json("--nodes 30 --runs 50 --stop sends:8 --repair off");
         assertThat(found.path("payloads").doubleValue()).isBetween(200.0, 240.0);
@@ -199,6 +200,7 @@ class SimulateTest {
         "--dissemination flood --topology star,   24,  200",
         "--dissemination direct,                  24,  100"
     })
+    @Tag("slow")
     void pushesAndLatencyMatchEachTopology(String options, int pushes, int worstMillis) {
         JsonNode found = json(options + " --nodes 25 --latency 100ms --repair off --source each --runs 25");
         assertThat(found.path("messages").path("push").doubleValue()).isEqualTo(pushes);
@@ -217,6 +219,7 @@ class SimulateTest {
         "--dissemination flood --topology star --window 120ms,       5, 450",
         "--dissemination flood --topology star --window 240ms,       3, 700"
     })
+    @Tag("slow")
     void aWindowTradesMessagesForLatency(String options, double messages, double worstMillis) {
         JsonNode found = json(options + " --nodes 25 --runs 1 --latency 100ms --repair 10s --announce-after 1500ms"
                 + " --keys 1000 --updates 1000 --every 20ms");

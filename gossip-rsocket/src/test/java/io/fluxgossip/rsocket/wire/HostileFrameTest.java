@@ -78,6 +78,7 @@ class HostileFrameTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void flippedBitsGiveAFrameOrATypedError(Kind kind) {
         Seeds.each(FRAMES, random -> {
             byte[] bytes = Wire.bytes(kind.any(random));
@@ -111,6 +112,7 @@ class HostileFrameTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aWrongWireTypeGivesAFrameOrATypedError(Kind kind) {
         Seeds.each(FRAMES, random -> {
             byte[] bytes = Wire.bytes(kind.any(random));

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,7 @@ class CaffeineEquivalenceTest {
     }
 
     @Test
+    @Tag("slow")
     void randomCallsHaveTheSameResultsAndAtMostOneMoreLoadPerMissWithoutAPut() {
         for (long seed = 0; seed < Long.getLong("gossip.seeds", 50); seed++) {
             CaffeineCacheManager springs = new CaffeineCacheManager();
