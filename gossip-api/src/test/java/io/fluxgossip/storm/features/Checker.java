@@ -1,0 +1,20 @@
+package io.fluxgossip.storm.features;
+
+/** Uses one feature as an application would, and reports to {@link World#check} what contradicts the manual. */
+interface Checker {
+
+    /** Opens topics and subscribes, when a node has started or is told to open the topics that it lacks. */
+    default void open(Instance instance) {}
+
+    /** Performs a step if it belongs to this feature. The node is up, not paused and not leaving. */
+    default void perform(Step step, Instance instance) {}
+
+    /** Checks what must always hold. Called after each step, and at least once a second. */
+    default void observe() {}
+
+    /** Makes the calls that have to succeed once the faults are over and the members have found each other. */
+    default void probe() {}
+
+    /** Checks what must hold when the cluster has had time to settle after the probes. */
+    default void settled() {}
+}

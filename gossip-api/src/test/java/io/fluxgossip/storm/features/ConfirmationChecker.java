@@ -1,0 +1,178 @@
+package io.fluxgossip.storm.features;
+
+import static java.time.Duration.ofMillis;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Health;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Checks {@code whenHeldBy}, {@code await} and {@code converged} against the values that the members show. */
+final class ConfirmationChecker implements Checker {
+
+    private static final int ACK_LIMIT = 20_000;
+
+    private final World world;
+    private final List<TopicChecker<?>> topics;
+    private final List<Wait> waits = new ArrayList<>();
+    private final List<Barrier> barriers = new ArrayList<>();
+
+    /** A call that has not ended, with the condition under which it has to. */
+    private record Wait(Instance caller, String kind, Write write, BooleanSupplier isDue) {}
+
+    ConfirmationChecker(World world, List<TopicChecker<?>> topics) {
+        this.world = world;
+        this.topics = topics;
+    }
+
+    @Override
+    public void perform(Step step, Instance instance) {
+        for (TopicChecker<?> topic : topics) {
+            if (!topic.topics.containsKey(instance)) {
+                continue;
+            }
+            if (step.action() == Action.CONVERGED && topic instanceof ValueChecker values) {
+                barriers.add(new Barrier(values, instance, step.amount() % 3 == 0));
+            }
+            Write write = topic.writes.isEmpty() ? null : topic.writes.get(topic.writes.size() - 1);
+            if (write == null || write.version == null || write.at < world.now() - World.TICK) {
+                continue;
+            }
+            if (step.action() == Action.CONFIRM && write.writer.equals(instance)) {
+                confirm(topic, write, write.version, step.amount() % 5);
+            } else if (step.action() == Action.AWAIT) {
+                await(topic, write, write.version, instance);
+            }
+        }
+    }
+
+    private void confirm(TopicChecker<?> topic, Write write, Version version, int variant) {
+        Instance caller = write.writer;
+        long calledAt = world.now();
+        List<Instance> members = world.members();
+        List<Instance> holders = topic.holders();
+        Ack ack = List.of(Ack.all(), Ack.holders(), Ack.majority(), Ack.of(2), Ack.of(3)).get(variant);
+        long listed = 1L + caller.node.currentMembers().size();
+        long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L).get(variant);
+        boolean isEasy = world.calmFor() > World.SPREAD && holders.size() == members.size() && members.size() >= needed;
+        Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);
+        waits.add(wait);
+        topic.topic(caller)
+                .whenHeldBy(version, ack, ofMillis(ACK_LIMIT))
+                .doFinally(signal -> waits.remove(wait))
+                .subscribe(
+                        held -> {
+                            world.log(ack + " confirms " + write + ": " + held.by());
+                            // "All members at the time of the call count."
+                            world.check(held.by().size() >= needed, "ack: too few members", () -> ack + " of " + listed + ": " + held);
+                            members.stream()
+                                    .filter(member -> held.by().contains(member.name))
+                                    .forEach(member -> topic.confirmed(member, write, "confirmed but not held"));
+                        },
+                        error -> {
+                            // "Ack.all(): Members that have failed or left do not count, unless all others have failed."
+                            boolean mustSucceed = isEasy && members.size() > 1 && caller.isUp()
+                                    && world.calmFor() > world.now() - calledAt
+                                    && holders.stream().allMatch(member -> member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
+                            world.check(!mustSucceed, "ack: fails without a fault", () -> write + ": " + error);
+                        });
+    }
+
+    private void await(TopicChecker<?> topic, Write write, Version version, Instance caller) {
+        Wait wait = new Wait(caller, "await", write, () -> write.survives() && (topic.hasRoom(caller) || topic.shown(caller).contains(write)));
+        waits.add(wait);
+        topic.topic(caller).await(version).doFinally(signal -> waits.remove(wait)).subscribe(
+                arrived -> {
+                    // "If the writer crashed before it had sent the write or its successor, await can complete
+                    // without either."
+                    if (caller.isUp() && write.writer.isUp()) {
+                        topic.expect(caller, write, "awaited but not held");
+                    }
+                },
+                closed -> {});
+    }
+
+    @Override
+    public void probe() {
+        for (TopicChecker<?> topic : topics) {
+            if (topic instanceof ValueChecker values && world.plan.has(Feature.CONVERGED)) {
+                values.holders().stream().limit(2).forEach(member -> barriers.add(new Barrier(values, member, false)));
+            }
+        }
+    }
+
+    @Override
+    public void settled() {
+        for (Wait wait : waits) {
+            world.check(!wait.caller.isUp() || !wait.isDue.getAsBoolean(), wait.kind + " never ends", () -> wait.caller + " waits for " + wait.write);
+        }
+        barriers.forEach(Barrier::settled);
+    }
+
+    /** A subscription to the converged states of the plain topic. */
+    private final class Barrier {
+        private final ValueChecker values;
+        private final Instance caller;
+        private final boolean needsAll;
+        private final Map<Instance, List<Write>> heldAtSubscription = new LinkedHashMap<>();
+        private @Nullable Map<String, String> last;
+
+        /** The members that had the topic open before the next element was pinned. */
+        private List<Instance> holders;
+
+        private long since = world.now();
+
+        Barrier(ValueChecker values, Instance caller, boolean needsAll) {
+            this.values = values;
+            this.caller = caller;
+            this.needsAll = needsAll;
+            holders = values.holders();
+            holders.forEach(member -> heldAtSubscription.put(member, values.shown(member)));
+            values.topic(caller)
+                    .converged(needsAll ? Ack.all() : Ack.holders())
+                    .filter(state -> caller.isUp())
+                    .subscribe(state -> onElement(new TreeMap<>(state.entries())), closed -> {});
+        }
+
+        private void onElement(Map<String, String> state) {
+            world.log(caller + " emits the converged state " + state);
+            for (Instance member : holders) {
+                // "Failed members do not count". "A member that crashes [...] loses what it has confirmed".
+                if (member.isUp() && !member.isLeaving && (member.equals(caller) || caller.hasListed(member, since - World.TICK))) {
+                    // "Each counted member holds every entry of an element, or a newer write of that key"
+                    state.values().forEach(value -> values.expect(member, values.writeOf(value), "converged but not held"));
+                    // "The first element contains all that this node and the counted members held at the subscription"
+                    heldAtSubscription.getOrDefault(member, List.of()).forEach(write -> expectIn(state, write, "converged: no barrier"));
+                }
+            }
+            if (last != null) {
+                last.values().forEach(value -> expectIn(state, values.writeOf(value), "converged: goes back"));
+            }
+            heldAtSubscription.clear();
+            last = state;
+            holders = values.holders();
+            since = world.now();
+        }
+
+        private void expectIn(Map<String, String> state, Write write, String kind) {
+            world.check(values.accountsFor(caller, state.get(write.key), write), kind, () -> caller + " emits " + state + " without " + write);
+        }
+
+        /** "When writes stop, the last element is the state of the members." */
+        void settled() {
+            // Silent while "a member has not opened the topic", "a member refuses entries" or the node is ISOLATED.
+            boolean mayBeSilent = !caller.isUp()
+                    || (needsAll && values.holders().size() < world.members().size())
+                    || !values.holders().stream().allMatch(values::hasRoom)
+                    || caller.node.currentHealth().state() == Health.State.ISOLATED;
+            world.check(mayBeSilent || values.topic(caller).snapshot().equals(last), "converged: out of date", () -> values.describe(caller) + ", and emitted " + last);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks counters. Each addition to a key is another power of eight, so the octal digits of a sum say how often it
+ * contains each addition. Keys with an odd number count down.
+ */
+final class CounterChecker extends TopicChecker<CounterTopic<String>> {
+
+    private static final int DIGITS = 20;
+
+    private final Map<String, List<Write>> additions = new TreeMap<>();
+
+    CounterChecker(World world) {
+        super(world, "counters");
+    }
+
+    @Override
+    CounterTopic<String> openOn(Instance instance) {
+        return instance.node.topic(configureMerging(TopicSpec.counter(name, Codec.utf8()), instance));
+    }
+
+    @Override
+    public void perform(Step step, Instance instance) {
+        if (step.action() != Action.COUNT || !topics.containsKey(instance)) {
+            return;
+        }
+        int number = step.target() / 2;
+        List<Write> ofKey = additions.computeIfAbsent("k" + number, key -> new ArrayList<>());
+        if (ofKey.size() < DIGITS) {
+            long amount = 1L << (3 * ofKey.size());
+            Write write = mergingWrite(instance, "k" + number, Long.toOctalString(amount));
+            ofKey.add(write);
+            submit(write, topic(instance).add(write.key, number % 2 == 0 ? amount : -amount));
+        }
+    }
+
+    private int timesCounted(Instance instance, Write write) {
+        return (int) (Math.abs(topic(instance).get(write.key)) >> (3 * (write.value.length() - 1))) & 7;
+    }
+
+    @Override
+    List<Write> shown(Instance instance) {
+        additions.forEach((key, ofKey) -> world.check(
+                Math.abs(topic(instance).get(key)) >> (3 * ofKey.size()) == 0,
+                "counters: sum of unknown additions",
+                () -> describe(instance)));
+        for (Write write : writes) {
+            // "The writes of a node that is disconnected for longer than twice tombstoneTtl while others consider it
+            // gone may be counted twice."
+            int allowed = world.hadAbsence(2L * plan.retention(), write.at, write.writer.endedAt) ? 2 : 1;
+            world.check(timesCounted(instance, write) <= allowed, "counters: counted too often", () -> describe(instance) + " with " + write);
+        }
+        return writes.stream().filter(write -> timesCounted(instance, write) > 0).toList();
+    }
+
+    @Override
+    boolean accountsFor(Instance instance, Write write) {
+        return timesCounted(instance, write) > 0 || mayHaveEnded(instance, write);
+    }
+
+    /** The writes of a node "end an hour after the node's last write to the key". */
+    @Override
+    Write lastRenewal(Write write) {
+        Write last = write;
+        for (Write later : additions.getOrDefault(write.key, List.of())) {
+            last = later.writer.equals(write.writer) && !later.isRefused ? later : last;
+        }
+        return last;
+    }
+
+    /** "Each node that writes a key has an entry of its own [...]. The entries of nodes that have left are combined". */
+    @Override
+    long entriesNeeded(Instance instance) {
+        return (long) additions.size() * (world.members().size() + 1);
+    }
+
+    @Override
+    String format(Map<String, ?> values) {
+        Map<String, String> octal = new TreeMap<>();
+        values.forEach((key, sum) -> octal.put(key, Long.toString((Long) sum, 8)));
+        return octal.toString();
+    }
+}

@@ -1,0 +1,59 @@
+package io.fluxgossip.storm.features;
+
+/** A feature of the library or a kind of fault, which a seed turns on or off. */
+enum Feature {
+    VALUES(70),
+    COUNTERS(50),
+    SETS(35),
+    SIBLINGS(30),
+    MERGE_FUNCTION(25),
+    EVENTS(35),
+    SHARDS(25),
+    /** A singleton that mirrors one topic into another. */
+    SINGLETON(25),
+
+    LIFETIMES(40),
+    OWNERS(40),
+    DURABLE(35),
+    CONDITIONS(40),
+    /** Some members open a topic late, or never. */
+    SOME_MEMBERS(25),
+    /** {@code maxKeys} is nearly reached, and may differ between the nodes. */
+    LIMITS(35),
+    /** {@code heapBudget} is nearly reached, and may differ between the nodes. */
+    BUDGETS(12),
+    PARTIAL(30),
+    /** Deletes and departed members are forgotten within minutes. */
+    SHORT_RETENTION(55),
+    FEW_TOMBSTONES(10),
+    FEW_LINKS(25),
+    ACKS(50),
+    AWAIT(40),
+    CONVERGED(40),
+    VIEWS(40),
+    OBSERVERS(25),
+    /** Topics start in any mode and with any reconciliation, and are switched. */
+    MODES(50),
+
+    PARTITIONS(55),
+    CUT_PAIRS(35),
+    ONE_WAY_CUTS(25),
+    LOSS(30),
+    PAUSES(45),
+    CRASHES(50),
+    CRASH_LOOPS(20),
+    LEAVES(45),
+    ROLLING_UPDATES(25),
+    FULL_RESTARTS(25),
+    CLOCKS(20),
+    DISK_FAULTS(40),
+    /** Disks are empty after a crash. No seed has this fault, since it must fail: it tests the checker. */
+    WIPED_DISKS(0);
+
+    /** Share of the seeds that have the feature, in percent. */
+    final int percent;
+
+    Feature(int percent) {
+        this.percent = percent;
+    }
+}

@@ -1,0 +1,65 @@
+package io.fluxgossip.storm.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.storm.StormSeeds;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the storm of all features. Besides the properties of {@link StormSeeds} it reads these:
+ *
+ * <ul>
+ *   <li>{@code -Dstorm.on=COUNTERS,LIMITS} and {@code -Dstorm.off=CLOCKS} force {@link Feature}s on or off.
+ *   <li>{@code -Dstorm.range=1000-3000} runs these seeds, one after the other.
+ *   <li>{@code -Dstorm.list=true} lists all failing seeds by kind of violation, and reduces none.
+ *   <li>{@code -Dstorm.kind=counters} reports only the kinds of violation that contain this text.
+ * </ul>
+ */
+@Tag("storm")
+class FeatureStormTest {
+
+    private static final int SEEDS = 150;
+
+    @Test
+    void mixedFeaturesKeepTheGuaranteesOfTheManual() {
+        Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
+        LongConsumer run = seed -> {
+            Plan plan = Plan.of(seed, features("storm.on"), features("storm.off"));
+            Storm.run(plan, line -> {}).forEach((kind, message) -> {
+                if (!kind.contains(System.getProperty("storm.kind", ""))) {
+                    return;
+                }
+                if (!Boolean.getBoolean("storm.list")) {
+                    throw new AssertionError(Reduction.report(plan, kind));
+                }
+                System.err.println("seed " + seed + ": " + kind + " " + message);
+                failing.computeIfAbsent(kind, absent -> new ConcurrentSkipListSet<>()).add(seed);
+            });
+        };
+        String range = System.getProperty("storm.range");
+        if (range == null) {
+            StormSeeds.each("storm of all features", SEEDS, run);
+        } else {
+            String[] ends = range.split("-", -1);
+            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])).forEach(run);
+        }
+        failing.forEach((kind, seeds) -> System.err.println(kind + ": " + seeds));
+        assertThat(failing.keySet()).as("kinds of violation").isEmpty();
+    }
+
+    private static Set<Feature> features(String property) {
+        return Stream.of(System.getProperty(property, "").split(",", -1))
+                .filter(name -> !name.isEmpty())
+                .map(Feature::valueOf)
+                .collect(Collectors.toSet());
+    }
+}

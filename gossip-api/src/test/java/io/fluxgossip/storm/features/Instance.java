@@ -1,0 +1,76 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.model.NodeId;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** One run of a node, from its start to its end. Times are virtual milliseconds. */
+final class Instance {
+    final int number;
+    final String name;
+    final GossipNode node;
+    final long startedAt;
+
+    /** The open topics, by name. */
+    final Map<String, ReplicatedTopic> topics = new LinkedHashMap<>();
+
+    /** The members that this node lists, each with the time since which it has done so without a break. */
+    final Map<NodeId, Long> listedSince = new HashMap<>();
+
+    long endedAt = Long.MAX_VALUE;
+    long pausedUntil;
+    long clockAhead;
+    boolean isLeaving;
+
+    /** The last time at which the node was paused, or its disk was full or slow. */
+    long diskStalledAt;
+
+    private final MeterRegistry meters;
+
+    Instance(int number, GossipNode node, MeterRegistry meters, long startedAt) {
+        this.number = number;
+        this.name = Step.nameOf(number);
+        this.node = node;
+        this.meters = meters;
+        this.startedAt = startedAt;
+    }
+
+    boolean isUp() {
+        return endedAt == Long.MAX_VALUE && !node.isDisposed();
+    }
+
+    boolean isObserver() {
+        return number == 0;
+    }
+
+    /** Whether this node has listed the other one as a member from that time until now. */
+    boolean hasListed(Instance other, long since) {
+        return listedSince.getOrDefault(other.node.id().life(), Long.MAX_VALUE) <= since;
+    }
+
+    boolean isHeapFull() {
+        return node.currentHealth().reasons().stream().anyMatch(reason -> reason.contains("heap"));
+    }
+
+    long gauge(String meter, String topic) {
+        Gauge gauge = meters.find("flux.gossip." + meter).tag("topic", topic).gauge();
+        return gauge == null ? 0 : (long) gauge.value();
+    }
+
+    /** Returns the sum of a counter or gauge over all of its tags. */
+    long total(String meter) {
+        return (long) meters.find("flux.gossip." + meter).meters().stream()
+                .mapToDouble(found -> found.measure().iterator().next().getValue())
+                .sum();
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,184 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.MergingTopic;
+import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.SetTopic;
+import io.fluxgossip.SiblingsTopic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Checks sets, siblings and merge functions. In all three a key has items: elements, concurrent values, or the words
+ * of a text that is merged by union. A write carries some items, and removes others that its writer has seen. An item
+ * stays as long as one of its writes has not been removed.
+ */
+final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
+
+    /** "A removed element is remembered for a minute, and for up to ten minutes while a member has failed". */
+    private static final int REMOVAL_MEMORY = 600_000;
+
+    private final Action action;
+    private final Map<Write, Effect> effects = new HashMap<>();
+
+    /**
+     * What a write does to the items of its key.
+     *
+     * @param possibly the earlier writes that may have reached the writer
+     * @param certainly the earlier writes that the writer is known to have held
+     */
+    private record Effect(Set<String> carried, Set<String> removed, Set<Write> possibly, Set<Write> certainly) {}
+
+    ItemChecker(World world, String name, Action action) {
+        super(world, name);
+        this.action = action;
+    }
+
+    @Override
+    ReadableTopic<String, ?> openOn(Instance instance) {
+        Codec<String> text = Codec.utf8();
+        return switch (action) {
+            case WRITE_SET -> instance.node.topic(configureMerging(TopicSpec.set(name, text, text), instance));
+            case WRITE_SIBLINGS -> instance.node.topic(configureMerging(TopicSpec.siblings(name, text, text), instance));
+            default -> instance.node.topic(configureMerging(TopicSpec.of(name, text, text).merging(ItemChecker::union), instance));
+        };
+    }
+
+    private static String union(String one, String other) {
+        return String.join(" ", itemsOf(one + " " + other));
+    }
+
+    private static Set<String> itemsOf(@Nullable Object value) {
+        Set<String> items = new TreeSet<>();
+        if (value instanceof Collection<?> collection) {
+            collection.forEach(item -> items.add(item.toString()));
+        } else if (value != null) {
+            items.addAll(List.of(value.toString().split(" ", -1)));
+        }
+        return items;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // openOn has opened the kind of topic that belongs to the action
+    public void perform(Step step, Instance instance) {
+        ReadableTopic<String, ?> topic = topics.get(instance);
+        if (step.action() != action || topic == null) {
+            return;
+        }
+        String key = "k" + step.target() / 3;
+        Set<String> seen = itemsOf(topic.get(key));
+        boolean isRemoval = step.amount() % 5 < (action == Action.WRITE_SET ? 2 : 1);
+        String item = action == Action.WRITE_SET ? "e" + step.amount() % 3 : "v" + (100 + writes.size());
+        Set<String> carried = new TreeSet<>(isRemoval ? Set.of() : Set.of(item));
+        Set<String> removed = new TreeSet<>(seen);
+        Mono<Version> call;
+        if (action == Action.WRITE_SET) {
+            SetTopic<String, String> set = (SetTopic<String, String>) topic;
+            removed.retainAll(isRemoval ? Set.of(item) : Set.of());
+            call = isRemoval ? set.remove(key, item) : set.add(key, item);
+        } else if (action == Action.WRITE_SIBLINGS) {
+            SiblingsTopic<String, String> siblings = (SiblingsTopic<String, String>) topic;
+            call = isRemoval ? siblings.remove(key) : siblings.put(key, item);
+        } else {
+            MergingTopic<String, String> merged = (MergingTopic<String, String>) topic;
+            boolean isMerge = step.amount() % 5 > 2;
+            carried.addAll(isMerge ? seen : Set.of());
+            removed.removeAll(carried);
+            call = isRemoval ? merged.remove(key) : isMerge ? merged.merge(key, item) : merged.put(key, item);
+        }
+        if (isRemoval && removed.isEmpty()) {
+            return;
+        }
+        Effect effect = new Effect(carried, removed, new HashSet<>(), new HashSet<>());
+        for (Write earlier : writes) {
+            if (earlier.key.equals(key) && world.mayHaveReached(earlier.writer, earlier.at, instance)) {
+                effect.possibly.add(earlier);
+            }
+            if (earlier.key.equals(key) && earlier.holders.containsKey(instance) && !mayHaveEnded(instance, earlier)) {
+                effect.certainly.add(earlier);
+            }
+        }
+        Write write = mergingWrite(instance, key, (carried.isEmpty() ? "" : "+" + carried) + (removed.isEmpty() ? "" : "-" + removed));
+        effects.put(write, effect);
+        submit(write, call);
+    }
+
+    private Effect effect(Write write) {
+        return Objects.requireNonNull(effects.get(write));
+    }
+
+    private Stream<Write> writesOf(String key) {
+        return writes.stream().filter(write -> write.key.equals(key) && !write.isRefused);
+    }
+
+    private List<Write> carriers(String key, String item) {
+        return writesOf(key).filter(write -> effect(write).carried.contains(item)).toList();
+    }
+
+    @Override
+    List<Write> shown(Instance instance) {
+        List<Write> shown = new ArrayList<>();
+        new TreeMap<String, Object>(topic(instance).snapshot()).forEach((key, value) -> {
+            for (String item : itemsOf(value)) {
+                List<Write> carriers = carriers(key, item);
+                world.check(!carriers.isEmpty(), name + ": item that was never written", () -> describe(instance));
+                if (carriers.size() == 1) {
+                    shown.addAll(carriers);
+                }
+            }
+        });
+        return shown;
+    }
+
+    @Override
+    boolean accountsFor(Instance instance, Write write) {
+        if (mayHaveEnded(instance, write)) {
+            return true;
+        }
+        Set<String> items = itemsOf(topic(instance).get(write.key));
+        Effect effect = effect(write);
+        // "An element that one node adds and another removes is in the set." "Both values are kept until a node that
+        // has seen them writes the key."
+        boolean hasCarried = effect.carried.stream().allMatch(item -> items.contains(item) || mayBeRemoved(instance, write, item));
+        boolean lacksRemoved = effect.removed.stream()
+                .noneMatch(item -> items.contains(item) && effect.certainly.containsAll(carriers(write.key, item)));
+        return hasCarried && (lacksRemoved || mayBeForgotten(write, Math.min(plan.retention(), REMOVAL_MEMORY)));
+    }
+
+    private boolean mayBeRemoved(Instance instance, Write write, String item) {
+        // A merge "writes the result", which takes the place of the earlier writes and ends with its own writer.
+        return writesOf(write.key)
+                .filter(later -> effect(later).possibly.contains(write))
+                .anyMatch(later -> effect(later).removed.contains(item)
+                        || (action == Action.WRITE_MERGED && effect(later).carried.contains(item) && mayHaveEnded(instance, later)));
+    }
+
+    /** "A node that writes the same key or element again extends the lifetime of its earlier writes to it." */
+    @Override
+    Write lastRenewal(Write write) {
+        return writesOf(write.key)
+                .filter(later -> !Collections.disjoint(effect(later).carried, effect(write).carried))
+                .reduce(write, (earlier, later) -> later);
+    }
+
+    @Override
+    long entriesNeeded(Instance instance) {
+        long items = topic(instance).snapshot().values().stream().mapToLong(value -> itemsOf(value).size()).sum();
+        return items * (world.members().size() + 1);
+    }
+}

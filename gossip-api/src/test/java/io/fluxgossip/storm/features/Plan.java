@@ -1,0 +1,208 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Everything that decides a run: the same plan gives the same run. */
+record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
+
+    Plan {
+        features = Collections.unmodifiableSet(new TreeSet<>(features));
+        steps = List.copyOf(steps);
+    }
+
+    /** Draws the plan of a seed, with some features forced on or off. Half of the plans have at most 3 members. */
+    static Plan of(long seed, Set<Feature> on, Set<Feature> off) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int members = random.nextBoolean() ? random.nextInt(1, 4) : Math.min(random.nextInt(4, 10), random.nextInt(4, 12));
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature feature : Feature.values()) {
+            if ((random.nextInt(100) < feature.percent || on.contains(feature)) && !off.contains(feature)) {
+                features.add(feature);
+            }
+        }
+        Plan settings = new Plan(seed, members, features, List.of());
+        return settings.withSteps(new Script(settings, random).draw());
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    /** Chooses a setting. The choice depends on the seed and the label only, so it stays when the plan is reduced. */
+    int choose(String label, int bound) {
+        return new SplittableRandom(seed * 1_000_003 + label.hashCode()).nextInt(bound);
+    }
+
+    /** Returns the {@code tombstoneTtl} of the members, in milliseconds. */
+    int retention() {
+        return has(Feature.SHORT_RETENTION) ? 15_000 + 5_000 * choose("retention", 6) : 86_400_000;
+    }
+
+    Plan withSteps(List<Step> other) {
+        return new Plan(seed, members, features, other);
+    }
+
+    @Override
+    public String toString() {
+        return "seed " + seed + ", " + members + " members, " + features + "\n  " + steps;
+    }
+
+    /** Draws single steps, and episodes that single steps would rarely form. */
+    private static final class Script {
+        private final Plan plan;
+        private final SplittableRandom random;
+        private final List<Action> actions = new ArrayList<>();
+        private final List<Action> writes = new ArrayList<>();
+        private final List<Step> steps = new ArrayList<>();
+
+        Script(Plan plan, SplittableRandom random) {
+            this.plan = plan;
+            this.random = random;
+            for (Action action : Action.values()) {
+                if (plan.features.containsAll(action.needs)) {
+                    actions.addAll(Collections.nCopies(action.weight, action));
+                }
+            }
+            if (plan.has(Feature.SHARDS) || plan.has(Feature.SINGLETON)) {
+                actions.addAll(Collections.nCopies(8, Action.WRITE_ROW));
+                actions.addAll(Collections.nCopies(3, Action.TOGGLE_CANDIDATE));
+            }
+            actions.stream().filter(Script::isWrite).forEach(writes::add);
+        }
+
+        private static boolean isWrite(Action action) {
+            return action.compareTo(Action.PUBLISH) <= 0 || action == Action.WRITE_ROW;
+        }
+
+        List<Step> draw() {
+            write(random.nextInt(12));
+            for (int left = random.nextInt(20, 70); left > 0; left--) {
+                switch (random.nextInt(70)) {
+                    case 0 -> rollingUpdate();
+                    case 1 -> crashLoop();
+                    case 2 -> fullRestart();
+                    case 3 -> longPartition();
+                    case 4 -> longPause();
+                    default -> add(actions.get(random.nextInt(actions.size())), member());
+                }
+                int kind = random.nextInt(30);
+                if (kind >= 8) {
+                    waitUpTo(kind == 29 ? 90_000 : kind > 25 ? 15_000 : kind > 18 ? 2_000 : 200);
+                }
+            }
+            return steps;
+        }
+
+        private void add(Action action, int member) {
+            boolean hitsObserver = plan.has(Feature.OBSERVERS) && random.nextInt(4) == 0;
+            int node = hitsObserver && (action == Action.PAUSE || action == Action.SET_CLOCK) ? 0 : member;
+            int target = switch (action) {
+                case PARTITION -> random.nextInt(2 << plan.members);
+                case CUT_PAIR, CUT_ONE_WAY -> member();
+                default -> Math.min(random.nextInt(8), random.nextInt(8));
+            };
+            int amount = switch (action) {
+                case PAUSE -> random.nextInt(random.nextBoolean() ? 5_000 : 60_000);
+                case PUT_EXPIRING -> random.nextInt(500, 60_000);
+                case SET_CLOCK -> random.nextInt(-1, 2) * random.nextInt(random.nextBoolean() ? 20_000 : 150_000);
+                default -> random.nextInt(60);
+            };
+            steps.add(new Step(action, node, target, amount));
+            if (isWrite(action) && plan.has(Feature.ACKS) && random.nextInt(3) == 0) {
+                add(Action.CONFIRM, member);
+            }
+            if (isWrite(action) && plan.has(Feature.AWAIT) && random.nextInt(4) == 0) {
+                add(Action.AWAIT, member());
+            }
+        }
+
+        private void rollingUpdate() {
+            for (int node = 1; plan.has(Feature.ROLLING_UPDATES) && node <= plan.members; node++) {
+                add(Action.LEAVE, node);
+                waitUpTo(4_000);
+                add(Action.START, node);
+                write(2);
+                waitUpTo(4_000);
+            }
+        }
+
+        private void crashLoop() {
+            int node = member();
+            for (int left = random.nextInt(3, 7); plan.has(Feature.CRASH_LOOPS) && left > 0; left--) {
+                add(Action.CRASH, node);
+                waitUpTo(5_000);
+                add(Action.START, node);
+                write(1);
+                waitUpTo(5_000);
+            }
+        }
+
+        private void fullRestart() {
+            if (plan.has(Feature.FULL_RESTARTS)) {
+                IntStream.rangeClosed(1, plan.members).forEach(node -> add(Action.CRASH, node));
+                waitUpTo(30_000);
+                int first = member();
+                for (int i = 0; i < plan.members; i++) {
+                    add(Action.START, 1 + (first + i) % plan.members);
+                    waitUpTo(1_000);
+                }
+            }
+        }
+
+        /** Adds a partition that outlasts twice the short retention, while members on both sides depart. */
+        private void longPartition() {
+            if (plan.has(Feature.PARTITIONS)) {
+                add(Action.PARTITION, 1);
+                write(6);
+                waitUpTo(5_000);
+                for (int left = random.nextInt(4); left > 0; left--) {
+                    int node = member();
+                    add(plan.has(Feature.LEAVES) ? Action.LEAVE : Action.CRASH, node);
+                    waitUpTo(10_000);
+                    add(Action.START, random.nextBoolean() ? node : member());
+                }
+                outlastRetention();
+                write(3);
+                add(Action.HEAL, 1);
+            }
+        }
+
+        private void longPause() {
+            if (plan.has(Feature.PAUSES)) {
+                int node = plan.has(Feature.OBSERVERS) && random.nextBoolean() ? 0 : member();
+                int millis = random.nextInt(40_000, 150_000);
+                steps.add(new Step(Action.PAUSE, node, 0, millis));
+                write(5);
+                steps.add(Step.waiting(millis));
+                waitUpTo(5_000);
+                write(5);
+            }
+        }
+
+        private void outlastRetention() {
+            steps.add(Step.waiting(2 * Math.min(plan.retention(), 40_000) + random.nextInt(120_000)));
+        }
+
+        private void write(int count) {
+            for (int left = count; left > 0 && !writes.isEmpty(); left--) {
+                add(writes.get(random.nextInt(writes.size())), member());
+            }
+        }
+
+        private void waitUpTo(int millis) {
+            steps.add(Step.waiting(1 + random.nextInt(millis)));
+        }
+
+        private int member() {
+            return random.nextInt(1, plan.members + 1);
+        }
+    }
+}

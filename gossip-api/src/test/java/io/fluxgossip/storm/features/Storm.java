@@ -1,0 +1,75 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.Member;
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Runs a plan: first its steps with their faults, then the time without faults in which the cluster must recover. */
+final class Storm {
+
+    /** Time in which the members have to find each other after the faults, in milliseconds. */
+    private static final int REUNION = 600_000;
+
+    /** Time after the probes in which all lifetimes and backoffs end, in milliseconds. */
+    private static final int SETTLING = 70_000;
+
+    private Storm() {}
+
+    /** Returns the first violation of each kind; empty if the run has kept all guarantees. */
+    static Map<String, String> run(Plan plan, Consumer<String> trace) {
+        World world = new World(plan, trace);
+        try (world) {
+            run(world, addCheckers(world));
+        } catch (RuntimeException | AssertionError failure) {
+            world.check(false, "throws " + failure.getClass().getSimpleName(), () -> failure + " at "
+                    + Stream.of(failure.getStackTrace()).limit(6).toList());
+        }
+        return world.violations;
+    }
+
+    private static void run(World world, List<TopicChecker<?>> topics) {
+        IntStream.rangeClosed(1, world.plan.members()).forEach(world::start);
+        if (world.plan.has(Feature.OBSERVERS)) {
+            world.start(0);
+        }
+        world.advance(world.plan.choose("start", 3) == 0 ? 500 : World.SPREAD + 5_000);
+        world.plan.steps().forEach(world::perform);
+        world.endFaults();
+        boolean isCalm = world.advanceUntil(() -> world.calmFor() > 10_000, REUNION);
+        world.check(isCalm, "members do not find each other", () -> world.members().stream()
+                .map(member -> member + " lists " + member.node.currentMembers().stream().map(Member::name).toList())
+                .toList()
+                .toString());
+        if (isCalm) {
+            world.checkers.forEach(Checker::probe);
+            world.advance(SETTLING);
+            new IdleChecker(world, topics).check();
+            world.checkers.forEach(Checker::settled);
+        }
+    }
+
+    private static List<TopicChecker<?>> addCheckers(World world) {
+        Map<Feature, TopicChecker<?>> all = new EnumMap<>(Feature.class);
+        all.put(Feature.VALUES, new ValueChecker(world));
+        all.put(Feature.COUNTERS, new CounterChecker(world));
+        all.put(Feature.SETS, new ItemChecker(world, "sets", Action.WRITE_SET));
+        all.put(Feature.SIBLINGS, new ItemChecker(world, "siblings", Action.WRITE_SIBLINGS));
+        all.put(Feature.MERGE_FUNCTION, new ItemChecker(world, "merged", Action.WRITE_MERGED));
+        all.keySet().retainAll(world.plan.features());
+        List<TopicChecker<?>> topics = List.copyOf(all.values());
+        world.checkers.addAll(topics);
+        world.checkers.add(new ConfirmationChecker(world, topics));
+        if (world.plan.has(Feature.EVENTS)) {
+            world.checkers.add(new EventChecker(world));
+        }
+        if (world.plan.has(Feature.SHARDS) || world.plan.has(Feature.SINGLETON)) {
+            world.checkers.add(new WorkChecker(world));
+        }
+        return topics;
+    }
+}

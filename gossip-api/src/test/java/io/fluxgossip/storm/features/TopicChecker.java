@@ -1,0 +1,321 @@
+package io.fluxgossip.storm.features;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import io.fluxgossip.MergingSpec;
+import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.TopicSettings;
+import io.fluxgossip.model.Fsync;
+import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.StorageException;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteRefusedException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import reactor.core.publisher.Mono;
+
+/**
+ * The checks that all topics with keys share. A subclass says which writes a node shows, and whether the values of a
+ * node account for a write. This class demands that a node accounts for every write that it has once held, and that
+ * every surviving write reaches all members with room.
+ *
+ * @param <T> the kind of topic
+ */
+abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Checker {
+
+    /** Time by which nodes may disagree about the end of a lifetime in a network without faults. */
+    private static final int EXPIRY_TOLERANCE = 2_000;
+
+    private static final int FEW_TOMBSTONES = 2;
+
+    final World world;
+    final Plan plan;
+    final String name;
+    final List<Write> writes = new ArrayList<>();
+    final Map<Instance, T> topics = new LinkedHashMap<>();
+
+    private final Map<Instance, Map<String, ?>> lastSeen = new HashMap<>();
+    private final Map<Instance, List<Write>> lastShown = new HashMap<>();
+    private final Map<Instance, Long> openedAt = new HashMap<>();
+    private final Map<Instance, Long> fullAt = new HashMap<>();
+    private final Set<Instance> ready = new HashSet<>();
+
+    TopicChecker(World world, String name) {
+        this.world = world;
+        this.plan = world.plan;
+        this.name = name;
+    }
+
+    abstract T openOn(Instance instance);
+
+    /** Returns the writes that these values of a node certainly contain, and reports values that no write explains. */
+    abstract List<Write> shown(Instance instance);
+
+    /** Whether the values of a node contain the write, or the manual gives a reason why they do not. */
+    abstract boolean accountsFor(Instance instance, Write write);
+
+    /** Returns the number of entries that a settled member needs at most. */
+    abstract long entriesNeeded(Instance instance);
+
+    final T topic(Instance instance) {
+        return Objects.requireNonNull(topics.get(instance));
+    }
+
+    final <S extends TopicSettings<S>> S configure(S defaults, Instance instance) {
+        S spec = world.configure(defaults, instance);
+        if (instance.isObserver()) {
+            return spec;
+        }
+        spec = spec.maxKeys(maxKeys(instance));
+        spec = isPartial(instance) ? spec.partial() : spec;
+        spec = plan.has(Feature.FEW_TOMBSTONES) ? spec.maxTombstones(FEW_TOMBSTONES) : spec;
+        return plan.has(Feature.DURABLE) ? spec.durable(syncsEachWrite() ? Fsync.eachWrite() : Fsync.every(ofSeconds(1))) : spec;
+    }
+
+    /** Adds the settings of a merging topic, whose writes are all owned, all expire, or all stay. */
+    final <M> MergingSpec<M> configureMerging(MergingSpec<M> defaults, Instance instance) {
+        MergingSpec<M> spec = configure(defaults, instance);
+        return isAllOwned() ? spec.owned() : commonLifetime() > 0 ? spec.expiring(ofMillis(commonLifetime())) : spec;
+    }
+
+    final Write mergingWrite(Instance instance, String key, String value) {
+        Write write = new Write(world, instance, key, value);
+        write.isOwned = isAllOwned();
+        write.lifetime = commonLifetime();
+        return write;
+    }
+
+    private boolean isAllOwned() {
+        return plan.has(Feature.OWNERS) && plan.choose("ends " + name, 3) == 0;
+    }
+
+    private int commonLifetime() {
+        return plan.has(Feature.LIFETIMES) && plan.choose("ends " + name, 3) == 1 ? 5_000 + plan.choose(name, 60_000) : 0;
+    }
+
+    private int maxKeys(Instance instance) {
+        String label = "limit " + name + plan.choose("equal limits", 2) * instance.number;
+        return plan.has(Feature.LIMITS) && !instance.isObserver() ? 2 + plan.choose(label, name.equals("values") ? 6 : 12) : 100_000;
+    }
+
+    private boolean isPartial(Instance instance) {
+        return plan.has(Feature.PARTIAL) && plan.choose("partial " + instance.name, 2) == 0;
+    }
+
+    private boolean syncsEachWrite() {
+        return plan.has(Feature.DURABLE) && plan.choose("fsync", 2) == 0;
+    }
+
+    /** "Entries of other nodes that are over a limit are counted, logged, and requested again when there is room." */
+    final boolean isFull(Instance instance) {
+        return (plan.has(Feature.LIMITS) && instance.gauge("keys", name) >= maxKeys(instance))
+                || (plan.has(Feature.BUDGETS) && instance.isHeapFull());
+    }
+
+    /** Returns the members that are up and have the topic open. */
+    final List<Instance> holders() {
+        return topics.keySet().stream().filter(one -> one.isUp() && !one.isObserver()).toList();
+    }
+
+    final boolean hasRoom(Instance instance) {
+        return fullAt.getOrDefault(instance, Long.MIN_VALUE) < world.now() - World.SPREAD;
+    }
+
+    @Override
+    public final void open(Instance instance) {
+        if (!world.shouldOpen(instance, name)) {
+            return;
+        }
+        Map<Instance, List<Write>> before = new LinkedHashMap<>();
+        holders().forEach(member -> before.put(member, shown(member)));
+        T topic = openOn(instance);
+        topics.put(instance, topic);
+        instance.topics.put(name, topic);
+        openedAt.put(instance, world.now());
+        if (plan.has(Feature.LIMITS)) {
+            world.log(instance + " opens " + name + " with maxKeys " + maxKeys(instance));
+        }
+        topic.ready().subscribe(null, closed -> {}, () -> onReady(instance, before));
+    }
+
+    /** "Completes when this node holds what the other members held when it opened the topic". */
+    private void onReady(Instance instance, Map<Instance, List<Write>> before) {
+        ready.add(instance);
+        // "Every connected member has to answer. In a cluster with more nodes than maxLinks not all members are
+        // connected, so a write that another member made a moment ago may still be missing."
+        boolean areAllConnected = !plan.has(Feature.FEW_LINKS) && world.disturbedAt < instance.startedAt - World.SPREAD;
+        if (!instance.isUp() || instance.isObserver() || !areAllConnected || isPartial(instance)) {
+            return;
+        }
+        before.forEach((member, held) -> {
+            // "A topic that is equally full on both blocks no start"
+            boolean counts = member.isUp() && !member.isLeaving && instance.hasListed(member, world.now());
+            if (counts && !(isFull(instance) && isFull(member))) {
+                held.forEach(write -> expect(instance, write, "ready without a write"));
+            }
+        });
+    }
+
+    /** Records a write and makes the call. */
+    final void submit(Write write, Mono<Version> call) {
+        Instance writer = write.writer;
+        writes.add(write);
+        world.log(name + ": " + write);
+        call.subscribe(
+                version -> {
+                    write.version = version;
+                    // "A write can be read at once." With eachWrite it completes "when it is on disk".
+                    confirmed(writer, write, "own write not readable");
+                },
+                error -> {
+                    world.log(name + ": " + write + " fails: " + error.getMessage());
+                    // "With eachWrite() writes fail with a StorageException, but are applied and replicated."
+                    write.isRefused = !(error instanceof StorageException) && writer.isUp();
+                    boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
+                    boolean isExpected = error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
+                    world.check(isExpected, name + ": unexpected error", () -> write + ": " + error);
+                });
+    }
+
+    /** Checks the claim that a member holds a write. "With eachWrite(), a member holds a write when it is on disk." */
+    final void confirmed(Instance member, Write write, String kind) {
+        if (member.isUp() && expect(member, write, kind)) {
+            write.holders.putIfAbsent(member, world.now());
+            write.isOnDisk |= syncsEachWrite();
+        }
+    }
+
+    final boolean expect(Instance instance, Write write, String kind) {
+        boolean holds = topics.containsKey(instance) && accountsFor(instance, write);
+        world.check(holds, name + ": " + kind, () -> describe(instance) + ", which does not account for " + write);
+        return holds;
+    }
+
+    final String describe(Instance instance) {
+        return topics.containsKey(instance) ? instance + " has " + format(topic(instance).snapshot()) : instance + " lacks the topic";
+    }
+
+    String format(Map<String, ?> values) {
+        return new TreeMap<>(values).toString();
+    }
+
+    /** Whether the write may have expired or lost its owner, as this node sees it. */
+    final boolean mayHaveEnded(Instance instance, Write write) {
+        // "When the node fails, leaves or restarts, all others remove the value by themselves."
+        boolean isOwnerGone = !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.TICK);
+        return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
+                || (write.lifetime > 0 && world.now() >= write.at + write.lifetime - tolerance(write));
+    }
+
+    /** Whether the write must have expired or lost its owner on all nodes. */
+    final boolean mustHaveEnded(Write write) {
+        // "Each node counts the remaining time", so the time that a message is held up on its way adds to it.
+        long latest = write.at + write.lifetime + tolerance(write) + world.delays - write.delaysBefore;
+        return (write.lifetime > 0 && world.now() > latest)
+                || (write.isOwned && !write.writer.isUp() && world.calmFor() > World.SPREAD);
+    }
+
+    private long tolerance(Write write) {
+        // A journal is dated "by the node's clock [...]: values with a time to live have aged since".
+        return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) && world.clockJumps > 0 ? 2 * world.clockJumps : 0);
+    }
+
+    /** Whether the members may have forgotten that this write has deleted or replaced a value. */
+    final boolean mayBeForgotten(Write write, long retention) {
+        // "After a longer absence, a node may bring back a value that it alone still holds."
+        // maxTombstones: "Beyond it the oldest are forgotten, on other nodes as well."
+        return world.hadAbsence(retention, write.at, world.now())
+                || (plan.has(Feature.FEW_TOMBSTONES) && writes.size() > FEW_TOMBSTONES);
+    }
+
+    @Override
+    public void observe() {
+        topics.keySet().removeIf(instance -> !instance.isUp());
+        for (Instance member : holders()) {
+            if (isFull(member)) {
+                fullAt.put(member, world.now());
+            }
+            if (!world.isPaused(member)) {
+                observe(member);
+            }
+        }
+        for (Write write : writes) {
+            // "Lost if the machine fails: the last interval, by default a second; up to two if the disk is slow"
+            // After a full disk the node "tries again every 5 s".
+            write.isOnDisk = write.isOnDisk || (plan.has(Feature.DURABLE) && write.holders.entrySet().stream()
+                    .anyMatch(held -> held.getKey().isUp()
+                            && world.now() > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000) + 2_000));
+            if (Math.min(world.calmFor(), world.now() - write.at) > World.SPREAD && write.survives()) {
+                expectEverywhere(write);
+            }
+        }
+    }
+
+    private void observe(Instance member) {
+        Map<String, ?> values = topic(member).snapshot();
+        if (!values.equals(lastSeen.put(member, values))) {
+            world.log("  " + name + ": " + describe(member));
+            lastShown.put(member, shown(member));
+            lastShown.getOrDefault(member, List.of()).forEach(write -> write.holders.putIfAbsent(member, world.now()));
+            // "A value disappears only because of a newer write, a delete, or the end of its lifetime."
+            writes.stream().filter(write -> write.holders.containsKey(member)).forEach(write -> expect(member, write, "held write undone"));
+        }
+        for (Write write : lastShown.getOrDefault(member, List.of())) {
+            Supplier<String> message = () -> describe(member) + " with " + write;
+            world.check(!write.isRefused, name + ": refused write applied", message);
+            world.check(!mustHaveEnded(lastRenewal(write)), name + ": value outlives its end", message);
+            // "Without a store, the state is gone when the last instance stops." An observer is no instance.
+            world.check(plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer refills the members", message);
+        }
+    }
+
+    /** Returns the write whose lifetime decides when this one ends. */
+    Write lastRenewal(Write write) {
+        return write;
+    }
+
+    /** "The write with the highest version reaches all nodes." "No concurrent write is lost". */
+    private void expectEverywhere(Write write) {
+        for (Instance member : holders()) {
+            boolean isDue = openedAt.getOrDefault(member, 0L) < world.now() - World.SPREAD && hasRoom(member);
+            if (isDue && !write.holders.containsKey(member)) {
+                boolean isStoredOnly = write.holders.keySet().stream().noneMatch(Instance::isUp);
+                if (expect(member, write, isStoredOnly ? "stored write lost" : "write does not arrive")) {
+                    write.holders.put(member, world.now());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void settled() {
+        List<Instance> withRoom = holders().stream().filter(this::hasRoom).toList();
+        for (Instance member : withRoom) {
+            writes.stream().filter(write -> write.holders.containsKey(member)).forEach(write -> expect(member, write, "write lost for good"));
+            // A node is not ready only "while its limits keep it from holding what a member holds".
+            world.check(ready.contains(member), name + ": never ready", () -> member + " is " + member.node.currentHealth());
+        }
+        if (withRoom.isEmpty()) {
+            return;
+        }
+        // "The copies become equal whatever the order of arrival."
+        Instance first = withRoom.get(0);
+        topics.forEach((other, topic) -> {
+            if (other.isObserver() ? withRoom.size() == holders().size() : withRoom.contains(other)) {
+                world.check(
+                        topic.snapshot().equals(topic(first).snapshot()),
+                        other.isObserver() ? "observer differs" : name + ": members differ",
+                        () -> name + ": " + describe(first) + ", but " + describe(other));
+            }
+        });
+    }
+}

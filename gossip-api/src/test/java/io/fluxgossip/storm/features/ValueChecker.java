@@ -1,0 +1,157 @@
+package io.fluxgossip.storm.features;
+
+import static java.time.Duration.ofMillis;
+
+import io.fluxgossip.Change;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Put;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.storm.features.Step.Action;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Checks a plain topic: the last writer wins, conditions hold, and streams and views follow the entries. */
+final class ValueChecker extends TopicChecker<Topic<String, String>> {
+
+    private final Map<String, Write> byValue = new HashMap<>();
+
+    /** For each node, the content that its streams have delivered, and what that should be. */
+    private final Map<Instance, List<Follower>> followers = new HashMap<>();
+
+    private record Follower(String stream, Map<String, Object> content, Function<Map<String, String>, Map<String, ?>> query) {}
+
+    ValueChecker(World world) {
+        super(world, "values");
+    }
+
+    @Override
+    Topic<String, String> openOn(Instance instance) {
+        Topic<String, String> topic = instance.node.topic(configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
+        Follower changes = new Follower("changes", new HashMap<>(), values -> values);
+        topic.changes().subscribe(change -> {
+            if (change instanceof Change.Put<String, String> put) {
+                changes.content.put(put.key(), put.value());
+                Write write = writeOf(put.value());
+                write.version = write.version == null ? put.version() : write.version;
+            } else if (change instanceof Change.Removed<String, String> removed) {
+                changes.content.remove(removed.key());
+                writes.stream()
+                        .filter(write -> write.value.isEmpty() && removed.version().equals(write.version) && !instance.isObserver())
+                        .forEach(write -> write.holders.putIfAbsent(instance, world.now()));
+            }
+        });
+        followers.put(instance, new ArrayList<>(List.of(changes)));
+        if (plan.has(Feature.VIEWS)) {
+            Follower view = new Follower("view", new HashMap<>(), values -> values.values().stream()
+                    .collect(Collectors.groupingBy(ValueChecker::lastDigit, Collectors.counting())));
+            topic.view().countBy((key, value) -> lastDigit(value)).<Object>mapValues((digit, count) -> count)
+                    .diffs(ofMillis(100))
+                    .subscribe(diff -> diff.applyTo(view.content));
+            followers.put(instance, List.of(changes, view));
+        }
+        return topic;
+    }
+
+    private static String lastDigit(String value) {
+        return value.substring(value.length() - 1);
+    }
+
+    Write writeOf(String value) {
+        return Objects.requireNonNull(byValue.get(value), value);
+    }
+
+    @Override
+    public void perform(Step step, Instance instance) {
+        Topic<String, String> topic = topics.get(instance);
+        if (topic == null || !step.action().needs.contains(Feature.VALUES) || step.action() == Action.CONVERGED) {
+            return;
+        }
+        String key = "k" + step.target();
+        String value = step.action() == Action.REMOVE ? "" : "v" + (100 + writes.size());
+        String before = topic.get(key);
+        Write write = new Write(world, instance, key, value);
+        write.isOwned = step.action() == Action.PUT_OWNED;
+        write.lifetime = step.action() == Action.PUT_EXPIRING ? step.amount() : 0;
+        byValue.put(value, write);
+        Mono<Version> call = switch (step.action()) {
+            case REMOVE -> topic.remove(key);
+            case PUT_OWNED -> topic.put(key, value, Put.owned());
+            case PUT_EXPIRING -> topic.put(key, value, Put.expiring(ofMillis(write.lifetime)));
+            case PUT_IF -> conditional(topic, write, step.amount());
+            default -> topic.put(key, value);
+        };
+        // "A write wins against any that its writer had seen."
+        submit(write, call.doOnNext(version -> {
+            Version seen = before == null ? null : writeOf(before).version;
+            world.check(seen == null || seen.compareTo(version) < 0, "values: write loses against a seen one", () -> write + " after " + before);
+        }));
+    }
+
+    /** Returns a write on the condition that the key has no value, or that a certain write to it was the last. */
+    private Mono<Version> conditional(Topic<String, String> topic, Write write, int variant) {
+        String before = topic.get(write.key);
+        List<Write> ofKey = writes.stream().filter(other -> other.key.equals(write.key) && !other.value.isEmpty()).toList();
+        Write expected = ofKey.isEmpty() || variant % 3 == 0 ? null : ofKey.get(Math.max(0, ofKey.size() - variant % 3));
+        Version version = expected == null ? null : expected.version;
+        boolean holds = before == null ? version == null : version != null && version.equals(writeOf(before).version);
+        // The outcome is known only if the write does not wait for the topic to be ready.
+        BooleanSupplier isImmediate = () -> world.now() == write.at && Objects.equals(before, topic.get(write.key));
+        return topic.put(write.key, write.value, version == null ? Put.plain().ifAbsent() : Put.ifVersion(version))
+                .doOnNext(written -> world.check(holds || before == null || world.now() > write.at, "values: condition ignored", write::toString))
+                .doOnError(WriteConflictException.class, conflict -> world.check(!holds || !isImmediate.getAsBoolean(), "values: false conflict", write::toString));
+    }
+
+    @Override
+    List<Write> shown(Instance instance) {
+        return new TreeMap<>(topic(instance).snapshot()).values().stream().map(this::writeOf).toList();
+    }
+
+    @Override
+    boolean accountsFor(Instance instance, Write write) {
+        return accountsFor(instance, topic(instance).get(write.key), write);
+    }
+
+    /** Whether this value of the key is the write or a newer one, or the write or a newer one has left no value. */
+    boolean accountsFor(Instance instance, @Nullable String value, Write write) {
+        if (value != null && !writeOf(value).isOlderThan(write)) {
+            return true;
+        }
+        return writes.stream()
+                .filter(other -> other.key.equals(write.key) && !other.isRefused && !other.isOlderThan(write))
+                .filter(other -> other.value.isEmpty() || mayHaveEnded(instance, other))
+                .anyMatch(end -> value == null || mayBeForgotten(end, plan.retention()));
+    }
+
+    @Override
+    long entriesNeeded(Instance instance) {
+        return topic(instance).snapshot().size();
+    }
+
+    @Override
+    public void settled() {
+        super.settled();
+        // A subscriber "never misses the latest value". "Each element equals the query computed from scratch".
+        for (Instance member : holders()) {
+            for (Follower follower : followers.getOrDefault(member, List.of())) {
+                // "Views wait until the topic is ready", which a full topic may never be.
+                boolean mayWait = follower.stream.equals("view") && follower.content.isEmpty() && !hasRoom(member);
+                world.check(
+                        mayWait || follower.content.equals(follower.query.apply(topic(member).snapshot())),
+                        "values: " + follower.stream + " out of date",
+                        () -> describe(member) + ", its subscriber " + follower.content);
+            }
+        }
+    }
+}

@@ -1,0 +1,413 @@
+package io.fluxgossip.storm.features;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberEvent;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.TopicSettings;
+import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Reconciliation;
+import io.fluxgossip.model.Scope;
+import io.fluxgossip.storm.features.Step.Action;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The cluster of a run with its faults, and the record of those faults. Times are virtual milliseconds. */
+final class World implements AutoCloseable {
+
+    /** Longest time between two observations. */
+    static final int TICK = 1_000;
+
+    /** Time in which a write has to reach all members of a cluster without faults: 15 of the longest intervals. */
+    static final int SPREAD = 30_000;
+
+    /** Time that nodes get after an absence to exchange what they have missed. It counts as part of the absence. */
+    private static final int CATCH_UP = 6_000;
+
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    final Plan plan;
+    final SimulatedCluster cluster;
+    final List<Checker> checkers = new ArrayList<>();
+
+    /** The first violation of each kind. */
+    final Map<String, String> violations = new LinkedHashMap<>();
+
+    /** The last time at which a cut, loss or a pause was in effect. */
+    long disturbedAt = NEVER;
+
+    /** The last time at which a running member was taken for failed, or was unknown to another because of a fault. */
+    long splitAt = NEVER;
+
+    /** The last time at which no member was up. */
+    long extinctAt = NEVER;
+
+    /** Total time for which pauses and cuts may have kept messages on their way. */
+    long delays;
+
+    /** Total distance by which the clocks of members have been moved. */
+    long clockJumps;
+
+    boolean areFaultsOver;
+
+    private final Consumer<String> trace;
+    private final Map<Integer, Instance> latest = new TreeMap<>();
+    private final Map<Integer, MemoryStorage> disks = new HashMap<>();
+    private final Set<Integer> badDisks = new HashSet<>();
+    private final Set<Integer> withAllTopics = new HashSet<>();
+    private final Map<List<Integer>, Long> cutSince = new HashMap<>();
+    private final List<Absence> absences = new ArrayList<>();
+    private boolean isLossy;
+    private long restlessAt;
+    private long largestClockError;
+
+    /** A time in which some members could not exchange with the others. */
+    private record Absence(long from, long until) {}
+
+    World(Plan plan, Consumer<String> trace) {
+        this.plan = plan;
+        this.trace = trace;
+        cluster = SimulatedCluster.of(1, plan.seed());
+        cluster.crash("n1"); // it starts again with settings of its own
+        cluster.latency(ofMillis(1), ofMillis(1 + plan.choose("latency", 50)));
+    }
+
+    long now() {
+        return cluster.time().toMillis();
+    }
+
+    void log(String line) {
+        trace.accept(String.format(Locale.ROOT, "%9.3f %s", now() / 1000.0, line));
+    }
+
+    /** Records a violation unless the condition holds. The run goes on, so that one kind does not hide another. */
+    void check(boolean holds, String kind, Supplier<String> message) {
+        if (!holds && !violations.containsKey(kind)) {
+            violations.put(kind, "at " + now() + " ms: " + message.get());
+            log("VIOLATION " + kind + ": " + message.get());
+        }
+    }
+
+    /** Returns the nodes that are up, including the observer. */
+    List<Instance> instances() {
+        return latest.values().stream().filter(Instance::isUp).toList();
+    }
+
+    List<Instance> members() {
+        return instances().stream().filter(instance -> !instance.isObserver()).toList();
+    }
+
+    boolean isPaused(Instance instance) {
+        return instance.pausedUntil >= now();
+    }
+
+    /** Returns for how long all members have been connected, without a fault, a start or an end. */
+    long calmFor() {
+        // "How far the timestamp of an entry may be ahead of the clock of this node before it is refused"
+        return now() - restlessAt - largestClockError;
+    }
+
+    /** Whether members were apart for longer than this, at some time between the two others. */
+    boolean hadAbsence(long longerThan, long from, long until) {
+        return absences.stream()
+                .anyMatch(gap -> gap.until - gap.from > longerThan && gap.until >= from && gap.from <= until);
+    }
+
+    /** Whether a message that one node sent at that time may have reached the other by now, on any path. */
+    boolean mayHaveReached(Instance from, long sentAt, Instance to) {
+        List<Integer> reached = new ArrayList<>(List.of(from.number));
+        for (int i = 0; i < reached.size() && sentAt < now(); i++) {
+            for (int next : latest.keySet()) {
+                if (!reached.contains(next) && cutSince.getOrDefault(List.of(reached.get(i), next), Long.MAX_VALUE) >= sentAt) {
+                    reached.add(next);
+                }
+            }
+        }
+        return reached.contains(to.number);
+    }
+
+    /** Whether the node should open this topic and has not done so. */
+    boolean shouldOpen(Instance instance, String topic) {
+        return !instance.topics.containsKey(topic)
+                && (!plan.has(Feature.SOME_MEMBERS)
+                        || withAllTopics.contains(instance.number)
+                        || plan.choose("opens " + topic + instance.name, 3) > 0);
+    }
+
+    /** Adds the settings that all kinds of topics have. The observer has others than the members. */
+    <S extends TopicSettings<S>> S configure(S spec, Instance instance) {
+        if (instance.isObserver()) {
+            return spec.tombstoneTtl(ofSeconds(2)).maxTombstones(1).mode(mode(plan.choose("observer", 60)));
+        }
+        S common = spec.tombstoneTtl(ofMillis(plan.retention()));
+        List<Reconciliation> methods = List.of(
+                Reconciliation.auto(), Reconciliation.handshake(), Reconciliation.sketch(), Reconciliation.perPeer());
+        return plan.has(Feature.MODES)
+                ? common.mode(mode(plan.choose("mode " + spec.name(), 60)))
+                        .reconciliation(methods.get(plan.choose("reconciliation " + spec.name(), 6) % 4))
+                : common;
+    }
+
+    private static Mode mode(int variant) {
+        return switch (variant % 6) {
+            case 0 -> Mode.sync(ofMillis(300));
+            case 1 -> Mode.adaptive(ofMillis(200));
+            case 2 -> Mode.async(ofMillis(500));
+            case 3 -> Mode.async(ofSeconds(2));
+            default -> Mode.sync();
+        };
+    }
+
+    void perform(Step step) {
+        if (!plan.features().containsAll(step.action().needs) && step.action() != Action.CRASH && step.action() != Action.LEAVE) {
+            return;
+        }
+        log(step.toString());
+        Instance instance = latest.get(step.node());
+        switch (step.action()) {
+            case WAIT -> advance(step.amount());
+            case HEAL -> heal();
+            case LOSS -> {
+                isLossy = true;
+                cluster.loss(step.amount() / 200.0);
+            }
+            case PARTITION -> latest.keySet().forEach(from -> latest.keySet().stream()
+                    .filter(to -> (step.target() >> from & 1) != (step.target() >> to & 1))
+                    .forEach(to -> cut(from, to, step)));
+            case CUT_ONE_WAY -> cut(step.node(), step.target(), step);
+            case CUT_PAIR -> {
+                cut(step.node(), step.target(), step);
+                cut(step.target(), step.node(), step);
+            }
+            case START -> {
+                if (instance != null && !instance.isUp()) {
+                    start(step.node());
+                }
+            }
+            default -> {
+                if (instance != null && instance.isUp() && !isPaused(instance)) {
+                    performOn(instance, step);
+                }
+            }
+        }
+        observe();
+    }
+
+    private void performOn(Instance instance, Step step) {
+        if (step.action() == Action.CRASH) {
+            crash(instance);
+            return;
+        }
+        if (instance.isLeaving) {
+            return;
+        }
+        switch (step.action()) {
+            case LEAVE -> {
+                instance.isLeaving = true;
+                instance.node.leave().subscribe();
+            }
+            case PAUSE -> {
+                instance.pausedUntil = now() + step.amount();
+                cluster.pause(instance.name, ofMillis(step.amount()));
+            }
+            case SET_CLOCK -> setClock(instance, step.amount());
+            case SET_DISK -> setDisk(instance.number, step.amount() % 3 == 0, step.amount() % 3 == 1 ? 200 : 0);
+            case OPEN_TOPICS -> {
+                withAllTopics.add(instance.number);
+                checkers.forEach(checker -> checker.open(instance));
+            }
+            case SWITCH_MODE -> instance.topics.values().stream()
+                    .skip(step.target() % Math.max(1, instance.topics.size()))
+                    .limit(1)
+                    .forEach(topic -> topic.switchTo(mode(step.amount()), step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL)
+                            .subscribe());
+            default -> checkers.forEach(checker -> checker.perform(step, instance));
+        }
+    }
+
+    void start(int number) {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        UnaryOperator<NodeSpec> settings = spec -> settings(spec.meters(meters), number);
+        String name = Step.nameOf(number);
+        GossipNode node = number == 1 || latest.containsKey(number) ? cluster.restart(name, settings) : cluster.add(name, settings);
+        Instance instance = new Instance(number, node, meters, now());
+        instance.pausedUntil = NEVER;
+        latest.put(number, instance);
+        restlessAt = now();
+        node.members().subscribe(event -> onMember(instance, event));
+        node.onDispose().subscribe(null, null, () -> instance.endedAt = Math.min(instance.endedAt, now()));
+        checkers.forEach(checker -> checker.open(instance));
+    }
+
+    private NodeSpec settings(NodeSpec defaults, int number) {
+        if (number == 0) {
+            return defaults.observer();
+        }
+        NodeSpec spec = defaults.storage(disk(number));
+        if (plan.has(Feature.FEW_LINKS)) {
+            spec = spec.maxLinks(1 + plan.choose("links", 3));
+        }
+        if (plan.has(Feature.SHORT_RETENTION)) {
+            spec = spec.detection(Detection.probing().withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4))));
+        }
+        if (plan.has(Feature.BUDGETS)) {
+            spec = spec.heapBudget(8_000 + 4_000L * plan.choose("budget" + plan.choose("equal budgets", 2) * number, 8));
+        }
+        return spec;
+    }
+
+    private void onMember(Instance instance, MemberEvent event) {
+        NodeId id = event.member().id().life();
+        if (event instanceof MemberEvent.Restarted restarted) {
+            instance.listedSince.remove(restarted.previous().life());
+        }
+        if (event.member().isPresent()) {
+            instance.listedSince.putIfAbsent(id, now());
+        } else {
+            log(instance + " sees " + id.name() + " " + event.member().state());
+            instance.listedSince.remove(id);
+            if (!instance.isObserver() && members().stream().anyMatch(other -> !other.isLeaving && other.node.id().life().equals(id))) {
+                splitAt = now();
+            }
+        }
+        // "Members neither list it nor count it"
+        check(!id.name().equals(Step.nameOf(0)), "observer is listed", () -> instance + " reports " + event);
+    }
+
+    private void crash(Instance instance) {
+        instance.endedAt = now();
+        disk(instance.number).crash(instance.name);
+        cluster.crash(instance.name);
+        if (plan.has(Feature.WIPED_DISKS)) {
+            disks.remove(instance.number);
+        }
+    }
+
+    private MemoryStorage disk(int number) {
+        return disks.computeIfAbsent(number, absent -> new MemoryStorage(plan.seed() + number));
+    }
+
+    private void setDisk(int number, boolean isFull, int latency) {
+        disk(number).full(Step.nameOf(number), isFull);
+        disk(number).latency(Step.nameOf(number), ofMillis(latency), cluster.scheduler());
+        if (isFull) {
+            badDisks.add(number);
+        } else {
+            badDisks.remove(number);
+        }
+    }
+
+    private void setClock(Instance instance, long ahead) {
+        if (!instance.isObserver()) {
+            clockJumps += Math.abs(ahead - instance.clockAhead);
+            largestClockError = Math.max(largestClockError, Math.abs(ahead));
+        }
+        instance.clockAhead = ahead;
+        cluster.setClock(instance.name, ofMillis(ahead));
+    }
+
+    private void cut(int from, int to, Step step) {
+        if (from != to && latest.containsKey(from) && latest.containsKey(to)) {
+            cutSince.putIfAbsent(List.of(from, to), now());
+            if (step.amount() % 3 == 0) {
+                cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
+            } else {
+                cluster.cut(Step.nameOf(from), Step.nameOf(to));
+            }
+        }
+    }
+
+    private void heal() {
+        cutSince.clear();
+        isLossy = false;
+        cluster.loss(0).heal();
+    }
+
+    /** Ends all faults. Members that are down stay down, unless they have a disk to bring back or none is left. */
+    void endFaults() {
+        log("the faults end");
+        areFaultsOver = true;
+        heal();
+        latest.keySet().forEach(number -> setDisk(number, false, 0));
+        instances().forEach(instance -> setClock(instance, 0));
+        advanceUntil(() -> instances().stream().noneMatch(one -> one.isLeaving || isPaused(one)), 200_000);
+        for (int number = 1; number <= plan.members(); number++) {
+            if (plan.has(Feature.DURABLE) || members().isEmpty()) {
+                perform(new Step(Action.START, number, 0, 0));
+            }
+        }
+    }
+
+    void advance(long millis) {
+        for (long left = millis; left > 0; left -= TICK) {
+            long tick = Math.min(left, TICK);
+            if (!cutSince.isEmpty() || instances().stream().anyMatch(this::isPaused)) {
+                delays += tick;
+            }
+            cluster.advance(ofMillis(tick));
+            observe();
+        }
+    }
+
+    /** Advances time until the condition holds, and returns false if it does not within the limit. */
+    boolean advanceUntil(BooleanSupplier condition, long limit) {
+        for (long end = now() + limit; !condition.getAsBoolean(); advance(TICK)) {
+            if (now() >= end) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void observe() {
+        long now = now();
+        List<Instance> members = members();
+        boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
+        boolean areAllListed = members.stream()
+                .allMatch(one -> members.stream().allMatch(other -> one.equals(other) || one.hasListed(other, now)));
+        if (!areAllListed && (isDisturbed || Math.max(disturbedAt, splitAt) >= now - TICK)) {
+            splitAt = now;
+        }
+        disturbedAt = isDisturbed ? now : disturbedAt;
+        extinctAt = members.isEmpty() ? now : extinctAt;
+        boolean isApart = isDisturbed || !areAllListed || (plan.has(Feature.DURABLE) && members.size() < plan.members());
+        if (isApart) {
+            boolean goesOn = !absences.isEmpty() && absences.get(absences.size() - 1).until >= now;
+            absences.add(new Absence(goesOn ? absences.remove(absences.size() - 1).from : now, now + CATCH_UP));
+        }
+        for (Instance member : members) {
+            if (isPaused(member) || badDisks.contains(member.number)) {
+                member.diskStalledAt = now;
+            }
+            boolean listsTheGone = member.listedSince.size() >= members.size();
+            if (isApart || listsTheGone || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
+                restlessAt = now;
+            }
+        }
+        checkers.forEach(Checker::observe);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,60 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.model.Version;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A write to a topic with keys, and what the storm knows about its fate. Times are virtual milliseconds. */
+final class Write {
+    final Instance writer;
+    final String key;
+
+    /** The value, element or amount for the trace; empty for a removal. */
+    final String value;
+
+    final long at;
+    final long delaysBefore;
+    final long clockJumpsBefore;
+
+    /** The members that have made, shown or confirmed this write, each with the time of the first such evidence. */
+    final Map<Instance, Long> holders = new LinkedHashMap<>();
+
+    /** The lifetime; 0 without one. */
+    long lifetime;
+
+    boolean isOwned;
+
+    /** Whether the call has failed with an error that says that nothing was written. */
+    boolean isRefused;
+
+    boolean isOnDisk;
+
+    /** Null while the call has not emitted it. */
+    @Nullable Version version;
+
+    Write(World world, Instance writer, String key, String value) {
+        this.writer = writer;
+        this.key = key;
+        this.value = value;
+        this.at = world.now();
+        this.delaysBefore = world.delays;
+        this.clockJumpsBefore = world.clockJumps;
+    }
+
+    /** "It survives as long as one node is running. A durable topic [...] survives when all nodes stop." */
+    boolean survives() {
+        return isOnDisk || holders.keySet().stream().anyMatch(Instance::isUp);
+    }
+
+    /** Whether both versions are known, and this one is lower. */
+    boolean isOlderThan(Write other) {
+        return version != null && other.version != null && version.compareTo(other.version) < 0;
+    }
+
+    @Override
+    public String toString() {
+        return key + (value.isEmpty() ? " removed" : "=" + value) + " by " + writer + " at " + at
+                + (isOwned ? ", owned" : "") + (lifetime > 0 ? ", for " + lifetime + " ms" : "");
+    }
+}
