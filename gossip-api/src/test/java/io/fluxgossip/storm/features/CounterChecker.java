@@ -3,11 +3,13 @@ package io.fluxgossip.storm.features;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import reactor.core.publisher.Mono;
 
 /**
  * Checks counters. Each addition to a key is another power of eight, so the octal digits of a sum say how often it
@@ -81,6 +83,11 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
     @Override
     long entriesNeeded(Instance instance) {
         return (long) additions.size() * (world.members().size() + 1);
+    }
+
+    @Override
+    Mono<Version> writeNewKey(CounterTopic<String> topic) {
+        return topic.add("new", 1);
     }
 
     @Override

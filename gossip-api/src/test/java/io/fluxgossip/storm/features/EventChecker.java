@@ -109,7 +109,7 @@ final class EventChecker implements Checker {
             sent.forEach((sender, events) -> earlier.put(sender, events.size()));
             Flux<Event<String>> events = (variant == 2 ? topic.resumable() : topic.events()).doOnNext(this::onEvent);
             if (isSlow) {
-                events.concatMap(event -> Mono.delay(ofSeconds(world.areFaultsOver ? 0 : 12), world.cluster.scheduler()), 0).subscribe();
+                events.concatMap(event -> Mono.delay(ofSeconds(world.areFaultsOver() ? 0 : 12), world.cluster.scheduler()), 0).subscribe();
             } else if (variant == 2) {
                 events.doOnNext(event -> failSometimes()).retry().subscribe();
             } else {

@@ -34,14 +34,15 @@ class FeatureStormTest {
         Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
         LongConsumer run = seed -> {
             Plan plan = Plan.of(seed, features("storm.on"), features("storm.off"));
-            Storm.run(plan, line -> {}).forEach((kind, message) -> {
+            Storm.run(plan, Storm.Phase.IDLE, line -> {}).forEach(violation -> {
+                String kind = violation.kind();
                 if (!kind.contains(System.getProperty("storm.kind", ""))) {
                     return;
                 }
                 if (!Boolean.getBoolean("storm.list")) {
-                    throw new AssertionError(Reduction.report(plan, kind));
+                    throw new AssertionError(Reduction.report(plan, violation));
                 }
-                System.err.println("seed " + seed + ": " + kind + " " + message);
+                System.err.println("seed " + seed + ": " + kind + " " + violation.message());
                 failing.computeIfAbsent(kind, absent -> new ConcurrentSkipListSet<>()).add(seed);
             });
         };

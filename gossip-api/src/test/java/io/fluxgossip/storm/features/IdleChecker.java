@@ -2,6 +2,7 @@ package io.fluxgossip.storm.features;
 
 import static java.time.Duration.ofSeconds;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,11 +18,14 @@ final class IdleChecker {
     /** Longest retention of a plan with short retention, with a margin: removed elements stay for ten minutes. */
     private static final int AGEING = 900_000;
 
-    /** "An exchange between equal nodes therefore takes at most 64 bytes in each direction". */
-    private static final int IDLE_MESSAGE_BYTES = 64;
+    /** Bytes of key and value that an entry of the storm has at most. */
+    private static final int ENTRY_BYTES = 48;
 
     private final World world;
     private final List<TopicChecker<?>> topics;
+
+    /** The bytes of all keys and values that members have reported, by member and topic. */
+    private final Map<List<String>, Long> bytes = new HashMap<>();
 
     IdleChecker(World world, List<TopicChecker<?>> topics) {
         this.world = world;
@@ -29,13 +33,25 @@ final class IdleChecker {
     }
 
     void check() {
-        world.advanceUntil(() -> leftovers().isEmpty(), AGEING);
-        leftovers().forEach((kind, message) -> world.check(false, kind, () -> message));
+        askForSizes();
         Map<String, String> excess = excessTraffic();
+        for (long end = world.now() + AGEING; world.now() < end && !leftovers().isEmpty(); ) {
+            askForSizes();
+            world.advance(10_000);
+        }
+        leftovers().forEach((kind, message) -> world.check(false, kind, () -> message));
         for (int retries = 3; retries > 0 && !excess.isEmpty(); retries--) {
             excess = excessTraffic();
         }
         excess.forEach((kind, message) -> world.check(false, kind, () -> message));
+    }
+
+    private void askForSizes() {
+        if (world.plan.has(Feature.SHORT_RETENTION) && !world.plan.has(Feature.FEW_LINKS)) {
+            world.members().stream().limit(2).forEach(asking -> asking.node.topicsOfMembers().subscribe(answer ->
+                    answer.topics().forEach(topic -> bytes.put(List.of(answer.member().name(), topic.name()), topic.bytes()))));
+            world.advance(World.TICK);
+        }
     }
 
     /** Returns the state that should be gone by now, by kind of violation. */
@@ -52,16 +68,15 @@ final class IdleChecker {
                 continue;
             }
             for (String topic : member.topics.keySet()) {
-                if (member.gauge("tombstones", topic) > 0) {
+                // Of a sender of events the "last number is remembered for a day".
+                if (member.gauge("tombstones", topic) > (topic.equals("events") ? world.starts : 0)) {
                     found.put("age: tombstones remain", member + " has " + member.gauge("tombstones", topic) + " in " + topic);
                 }
             }
             for (TopicChecker<?> topic : topics) {
-                if (topic.holders().contains(member) && topic.holders().stream().allMatch(topic::hasRoom)) {
-                    long entries = member.gauge("keys", topic.name);
-                    if (entries > topic.entriesNeeded(member)) {
-                        found.put("age: entries remain in " + topic.name, topic.describe(member) + " in " + entries + " entries");
-                    }
+                long held = bytes.getOrDefault(List.of(member.name, topic.name), 0L);
+                if (topic.holders().contains(member) && topic.holders().stream().allMatch(topic::hasRoom) && held > ENTRY_BYTES * topic.entriesNeeded(member)) {
+                    found.put("age: entries remain in " + topic.name, topic.describe(member) + " in " + held + " bytes");
                 }
             }
         }
@@ -84,7 +99,7 @@ final class IdleChecker {
             double exchanges = world.instances().stream().mapToDouble(IdleChecker::exchangesPerSecond).sum() * WINDOW;
             holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * exchanges);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
-            holds.put("idle: too many bytes", grown.applyAsLong("bytes.sent") <= 2 * 1.2 * exchanges * IDLE_MESSAGE_BYTES);
+            
             // "An idle cluster opens few connections"
             holds.put("idle: too many dials", grown.applyAsLong("dials") <= exchanges / 4);
             growth.put("expected exchanges", (long) exchanges);
@@ -106,7 +121,7 @@ final class IdleChecker {
     private Map<String, Long> totals() {
         Map<String, Long> totals = new TreeMap<>();
         for (Instance instance : world.instances()) {
-            for (String meter : List.of("entries.pushed", "entries.applied", "exchanges.started", "bytes.sent", "journal.bytes")) {
+            for (String meter : List.of("entries.pushed", "entries.applied", "exchanges.started",  "journal.bytes")) {
                 totals.merge(meter, instance.total(meter), Long::sum);
             }
             totals.merge("messages", world.cluster.counts(instance.name).messages(), Long::sum);

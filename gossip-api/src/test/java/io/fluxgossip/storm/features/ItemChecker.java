@@ -177,6 +177,21 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     }
 
     @Override
+    String slotOf(Write write) {
+        return action == Action.WRITE_SET ? write.key + write.value.substring(1) : write.key;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // as in perform
+    Mono<Version> writeNewKey(ReadableTopic<String, ?> topic) {
+        return switch (action) {
+            case WRITE_SET -> ((SetTopic<String, String>) topic).add("new", "new");
+            case WRITE_SIBLINGS -> ((SiblingsTopic<String, String>) topic).put("new", "new");
+            default -> ((MergingTopic<String, String>) topic).put("new", "new");
+        };
+    }
+
+    @Override
     long entriesNeeded(Instance instance) {
         long items = topic(instance).snapshot().values().stream().mapToLong(value -> itemsOf(value).size()).sum();
         return items * (world.members().size() + 1);

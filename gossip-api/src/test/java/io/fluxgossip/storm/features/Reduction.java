@@ -3,42 +3,51 @@ package io.fluxgossip.storm.features;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Shortens a failing plan as long as it has the same kind of violation: fewer features, members and steps. */
 final class Reduction {
 
     /** Number of runs after which the reduction stops. */
-    private static final int MAX_RUNS = 400;
+    private static final int MAX_RUNS = Integer.getInteger("storm.reductions", 400);
 
-    private final String kind;
+    private final Storm.Violation violation;
     private Plan plan;
     private int runs;
 
-    private Reduction(Plan plan, String kind) {
+    private Reduction(Plan plan, Storm.Violation violation) {
         this.plan = plan;
-        this.kind = kind;
+        this.violation = violation;
     }
 
-    static Plan reduce(Plan failing, String kind) {
-        Reduction reduction = new Reduction(failing, kind);
+    static Plan reduce(Plan failing, Storm.Violation violation) {
+        Reduction reduction = new Reduction(failing, violation);
         Plan before;
         do {
             before = reduction.plan;
             reduction.dropFeatures();
             reduction.dropMembers();
             reduction.dropSteps();
+            reduction.joinWaits();
         } while (!reduction.plan.equals(before));
         return reduction.plan;
     }
 
     /** Returns the reduced plan with its violation, followed by its trace. */
-    static String report(Plan failing, String kind) {
-        Plan reduced = reduce(failing, kind);
+    static String report(Plan failing, Storm.Violation violation) {
+        Plan reduced = reduce(failing, violation);
         List<String> trace = new ArrayList<>();
-        String violation = Storm.run(reduced, trace::add).get(kind);
-        return kind + " " + violation + "\n  " + reduced + "\n" + String.join("\n", trace);
+        String message = repeat(reduced, violation, trace::add).orElse(violation).message();
+        return violation.kind() + " " + message + "\n  " + reduced + "\n" + String.join("\n", trace);
+    }
+
+    private static Optional<Storm.Violation> repeat(Plan plan, Storm.Violation violation, Consumer<String> trace) {
+        return Storm.run(plan, violation.phase(), trace).stream()
+                .filter(found -> found.kind().equals(violation.kind()))
+                .findFirst();
     }
 
     private void dropFeatures() {
@@ -56,7 +65,7 @@ final class Reduction {
             int dropped = node;
             int last = plan.members();
             List<Step> steps = plan.steps().stream()
-                    .filter(step -> step.node() != dropped || step.action().compareTo(Action.PARTITION) == 0 || step.action() == Action.HEAL)
+                    .filter(step -> step.node() != dropped || step.action() == Action.PARTITION || step.action() == Action.HEAL)
                     .map(step -> step.node() == last ? new Step(step.action(), dropped, step.target(), step.amount()) : step)
                     .toList();
             adopt(new Plan(plan.seed(), last - 1, plan.features(), steps));
@@ -73,8 +82,21 @@ final class Reduction {
         }
     }
 
+    private void joinWaits() {
+        List<Step> joined = new ArrayList<>();
+        for (Step step : plan.steps()) {
+            int last = joined.size() - 1;
+            if (last >= 0 && step.action() == Action.WAIT && joined.get(last).action() == Action.WAIT) {
+                joined.set(last, Step.waiting(joined.get(last).amount() + step.amount()));
+            } else {
+                joined.add(step);
+            }
+        }
+        adopt(plan.withSteps(joined));
+    }
+
     private void adopt(Plan candidate) {
-        if (runs++ < MAX_RUNS && Storm.run(candidate, line -> {}).containsKey(kind)) {
+        if (!candidate.equals(plan) && runs++ < MAX_RUNS && repeat(candidate, violation, line -> {}).isPresent()) {
             plan = candidate;
         }
     }

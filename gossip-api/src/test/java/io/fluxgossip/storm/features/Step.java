@@ -1,5 +1,6 @@
 package io.fluxgossip.storm.features;
 
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -67,11 +68,23 @@ record Step(Action action, int node, int target, int amount) {
         return node == 0 ? "o1" : "n" + node;
     }
 
+    /** Whether a cut drops messages without an error. */
+    boolean isSilent() {
+        return amount % 3 == 0;
+    }
+
+    private String silence() {
+        return isSilent() ? " silently" : "";
+    }
+
     @Override
     public String toString() {
         return switch (action) {
             case WAIT -> "WAIT " + amount + " ms";
             case HEAL -> "HEAL";
+            case PARTITION -> "PARTITION " + BitSet.valueOf(new long[] {target}).stream().mapToObj(Step::nameOf).toList() + silence();
+            case CUT_PAIR, CUT_ONE_WAY -> action + " " + nameOf(node) + " " + nameOf(target) + silence();
+            case PAUSE, SET_CLOCK -> action + " " + nameOf(node) + " " + amount + " ms";
             case CRASH, LEAVE, START, OPEN_TOPICS, TOGGLE_CANDIDATE -> action + " " + nameOf(node);
             default -> action + " " + nameOf(node) + " (" + target + ", " + amount + ")";
         };

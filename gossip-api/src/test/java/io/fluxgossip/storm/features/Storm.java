@@ -15,32 +15,52 @@ final class Storm {
     /** Time in which the members have to find each other after the faults, in milliseconds. */
     private static final int REUNION = 600_000;
 
-    /** Time after the probes in which all lifetimes and backoffs end, in milliseconds. */
-    private static final int SETTLING = 70_000;
+    /** Time after the probes in which all waits and backoffs end, in milliseconds. */
+    private static final int SETTLING = 40_000;
+
+    /** The parts of a run, in their order. */
+    enum Phase {
+        FAULTS,
+        RECOVERY,
+        IDLE
+    }
+
+    /** The first occurrence of a kind of violation in a run. */
+    record Violation(String kind, Phase phase, String message) {}
 
     private Storm() {}
 
-    /** Returns the first violation of each kind; empty if the run has kept all guarantees. */
-    static Map<String, String> run(Plan plan, Consumer<String> trace) {
+    /** Runs a plan up to the end of a phase, and returns its violations; empty if it has kept all guarantees. */
+    static List<Violation> run(Plan plan, Phase last, Consumer<String> trace) {
         World world = new World(plan, trace);
         try (world) {
-            run(world, addCheckers(world));
+            run(world, addCheckers(world), last);
         } catch (RuntimeException | AssertionError failure) {
             world.check(false, "throws " + failure.getClass().getSimpleName(), () -> failure + " at "
                     + Stream.of(failure.getStackTrace()).limit(6).toList());
         }
-        return world.violations;
+        return List.copyOf(world.violations.values());
     }
 
-    private static void run(World world, List<TopicChecker<?>> topics) {
+    private static void run(World world, List<TopicChecker<?>> topics, Phase last) {
         IntStream.rangeClosed(1, world.plan.members()).forEach(world::start);
         if (world.plan.has(Feature.OBSERVERS)) {
             world.start(0);
         }
-        world.advance(world.plan.choose("start", 3) == 0 ? 500 : World.SPREAD + 5_000);
+        world.advance(world.plan.choose("start", 3) == 0 ? 500 : World.SPREAD + 2_000);
         world.plan.steps().forEach(world::perform);
+        if (last == Phase.FAULTS || !recover(world, topics) || last == Phase.RECOVERY) {
+            return;
+        }
+        world.phase = Phase.IDLE;
+        new IdleChecker(world, topics).check();
+        world.checkers.forEach(Checker::settled);
+        topics.forEach(TopicChecker::checkThatRoomIsUsed);
+    }
+
+    private static boolean recover(World world, List<TopicChecker<?>> topics) {
         world.endFaults();
-        boolean isCalm = world.advanceUntil(() -> world.calmFor() > 10_000, REUNION);
+        boolean isCalm = world.advanceUntil(() -> world.calmFor() > 5_000, REUNION);
         world.check(isCalm, "members do not find each other", () -> world.members().stream()
                 .map(member -> member + " lists " + member.node.currentMembers().stream().map(Member::name).toList())
                 .toList()
@@ -48,9 +68,13 @@ final class Storm {
         if (isCalm) {
             world.checkers.forEach(Checker::probe);
             world.advance(SETTLING);
-            new IdleChecker(world, topics).check();
+            if (topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
+                world.advanceUntil(() -> topics.stream().noneMatch(TopicChecker::hasRunningLifetimes), REUNION);
+                world.advance(World.SPREAD);
+            }
             world.checkers.forEach(Checker::settled);
         }
+        return isCalm;
     }
 
     private static List<TopicChecker<?>> addCheckers(World world) {

@@ -66,6 +66,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     /** Returns the number of entries that a settled member needs at most. */
     abstract long entriesNeeded(Instance instance);
 
+    abstract Mono<Version> writeNewKey(T topic);
+
     final T topic(Instance instance) {
         return Objects.requireNonNull(topics.get(instance));
     }
@@ -117,8 +119,40 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** "Entries of other nodes that are over a limit are counted, logged, and requested again when there is room." */
     final boolean isFull(Instance instance) {
-        return (plan.has(Feature.LIMITS) && instance.gauge("keys", name) >= maxKeys(instance))
+        return (plan.has(Feature.LIMITS) && mostEntries(instance) >= maxKeys(instance))
                 || (plan.has(Feature.BUDGETS) && instance.isHeapFull());
+    }
+
+    /**
+     * Returns an upper bound of the entries on a node. No method counts those of a merging topic: "Each node that writes
+     * a key has an entry of its own", and a key may have one more for the nodes that have left.
+     */
+    long mostEntries(Instance instance) {
+        return writes.stream().filter(write -> !write.isRefused).map(write -> List.of(write.writer, slotOf(write))).distinct().count()
+                + writes.stream().map(this::slotOf).distinct().count();
+    }
+
+    /** Returns the key of a write, together with its element in a set. */
+    String slotOf(Write write) {
+        return write.key;
+    }
+
+    final boolean hasRunningLifetimes() {
+        return holders().stream().flatMap(member -> lastShown.getOrDefault(member, List.of()).stream()).anyMatch(write -> write.lifetime > 0)
+                || writes.stream().anyMatch(write -> write.lifetime > 0 && world.now() < write.at + write.lifetime + EXPIRY_TOLERANCE);
+    }
+
+    /** Checks the members that may be full by writing a new key: one that accepts it had room for what it lacks. */
+    final void checkThatRoomIsUsed() {
+        for (Instance member : holders()) {
+            List<Write> lacking = writes.stream().filter(write -> write.survives() && !accountsFor(member, write)).toList();
+            if (!hasRoom(member) && !lacking.isEmpty() && !plan.has(Feature.BUDGETS)) {
+                String before = describe(member);
+                writeNewKey(topic(member)).subscribe(
+                        accepted -> world.check(false, name + ": write lacks despite room", () -> before + " without " + lacking),
+                        refused -> {});
+            }
+        }
     }
 
     /** Returns the members that are up and have the topic open. */

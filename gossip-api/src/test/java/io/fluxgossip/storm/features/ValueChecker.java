@@ -135,6 +135,17 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     }
 
     @Override
+    Mono<Version> writeNewKey(Topic<String, String> topic) {
+        byValue.put("new", writes.get(0));
+        return topic.put("new", "new");
+    }
+
+    @Override
+    long mostEntries(Instance instance) {
+        return topic(instance).size();
+    }
+
+    @Override
     long entriesNeeded(Instance instance) {
         return topic(instance).snapshot().size();
     }

@@ -131,7 +131,7 @@ final class WorkChecker implements Checker {
 
     private Mono<?> work(Instance instance, String row, String value, Mono<Void> stop) {
         Start start = new Start(instance, row, value, world.now());
-        Behaviour behaviour = world.areFaultsOver ? Behaviour.PROMPT : Behaviour.valueOf(value.substring(0, value.indexOf(' ')));
+        Behaviour behaviour = world.areFaultsOver() ? Behaviour.PROMPT : Behaviour.valueOf(value.substring(0, value.indexOf(' ')));
         Mono<Long> later = Mono.delay(ofMillis(1_500), world.cluster.scheduler());
         RuntimeException failure = new IllegalStateException("the work fails");
         return switch (behaviour) {

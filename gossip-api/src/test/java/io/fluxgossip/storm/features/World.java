@@ -4,9 +4,12 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSettings;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
@@ -50,7 +53,7 @@ final class World implements AutoCloseable {
     final List<Checker> checkers = new ArrayList<>();
 
     /** The first violation of each kind. */
-    final Map<String, String> violations = new LinkedHashMap<>();
+    final Map<String, Storm.Violation> violations = new LinkedHashMap<>();
 
     /** The last time at which a cut, loss or a pause was in effect. */
     long disturbedAt = NEVER;
@@ -67,7 +70,10 @@ final class World implements AutoCloseable {
     /** Total distance by which the clocks of members have been moved. */
     long clockJumps;
 
-    boolean areFaultsOver;
+    Storm.Phase phase = Storm.Phase.FAULTS;
+
+    /** Number of nodes that have been started. */
+    int starts;
 
     private final Consumer<String> trace;
     private final Map<Integer, Instance> latest = new TreeMap<>();
@@ -102,7 +108,7 @@ final class World implements AutoCloseable {
     /** Records a violation unless the condition holds. The run goes on, so that one kind does not hide another. */
     void check(boolean holds, String kind, Supplier<String> message) {
         if (!holds && !violations.containsKey(kind)) {
-            violations.put(kind, "at " + now() + " ms: " + message.get());
+            violations.put(kind, new Storm.Violation(kind, phase, "at " + now() + " ms: " + message.get()));
             log("VIOLATION " + kind + ": " + message.get());
         }
     }
@@ -114,6 +120,10 @@ final class World implements AutoCloseable {
 
     List<Instance> members() {
         return instances().stream().filter(instance -> !instance.isObserver()).toList();
+    }
+
+    boolean areFaultsOver() {
+        return phase != Storm.Phase.FAULTS;
     }
 
     boolean isPaused(Instance instance) {
@@ -178,9 +188,7 @@ final class World implements AutoCloseable {
     }
 
     void perform(Step step) {
-        if (!plan.features().containsAll(step.action().needs) && step.action() != Action.CRASH && step.action() != Action.LEAVE) {
-            return;
-        }
+        
         log(step.toString());
         Instance instance = latest.get(step.node());
         switch (step.action()) {
@@ -246,16 +254,25 @@ final class World implements AutoCloseable {
 
     void start(int number) {
         MeterRegistry meters = new SimpleMeterRegistry();
-        UnaryOperator<NodeSpec> settings = spec -> settings(spec.meters(meters), number);
+        UnaryOperator<NodeSpec> settings = spec -> settings(spec.meters(meters).seeds(seedsOf(number)), number);
         String name = Step.nameOf(number);
         GossipNode node = number == 1 || latest.containsKey(number) ? cluster.restart(name, settings) : cluster.add(name, settings);
         Instance instance = new Instance(number, node, meters, now());
         instance.pausedUntil = NEVER;
         latest.put(number, instance);
+        starts++;
         restlessAt = now();
         node.members().subscribe(event -> onMember(instance, event));
         node.onDispose().subscribe(null, null, () -> instance.endedAt = Math.min(instance.endedAt, now()));
         checkers.forEach(checker -> checker.open(instance));
+    }
+
+    /** Returns the addresses of the other members, without that of the observer. */
+    private Seeds seedsOf(int number) {
+        return Seeds.fixed(latest.values().stream()
+                .filter(other -> other.number != number && !other.isObserver())
+                .map(other -> other.node.address())
+                .toArray(Address[]::new));
     }
 
     private NodeSpec settings(NodeSpec defaults, int number) {
@@ -328,8 +345,8 @@ final class World implements AutoCloseable {
     private void cut(int from, int to, Step step) {
         if (from != to && latest.containsKey(from) && latest.containsKey(to)) {
             cutSince.putIfAbsent(List.of(from, to), now());
-            if (step.amount() % 3 == 0) {
-                cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
+            if (step.isSilent()) {
+ cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
             } else {
                 cluster.cut(Step.nameOf(from), Step.nameOf(to));
             }
@@ -345,7 +362,7 @@ final class World implements AutoCloseable {
     /** Ends all faults. Members that are down stay down, unless they have a disk to bring back or none is left. */
     void endFaults() {
         log("the faults end");
-        areFaultsOver = true;
+        phase = Storm.Phase.RECOVERY;
         heal();
         latest.keySet().forEach(number -> setDisk(number, false, 0));
         instances().forEach(instance -> setClock(instance, 0));
@@ -399,7 +416,8 @@ final class World implements AutoCloseable {
                 member.diskStalledAt = now;
             }
             boolean listsTheGone = member.listedSince.size() >= members.size();
-            if (isApart || listsTheGone || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
+            boolean isJoining = member.node.currentHealth().state() == Health.State.JOINING;
+            if (isApart || listsTheGone || isJoining || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
                 restlessAt = now;
             }
         }
