@@ -21,6 +21,9 @@ final class IdleChecker {
     /** Bytes of key and value that an entry of the storm has at most. */
     private static final int ENTRY_BYTES = 48;
 
+    /** The built-in topic, and those of the shards and the singleton. */
+    private static final int HIDDEN_TOPICS = 3;
+
     private final World world;
     private final List<TopicChecker<?>> topics;
 
@@ -96,7 +99,7 @@ final class IdleChecker {
         // "Only if the summary differs, each topic is compared on its own", and it does while a member is full.
         if (topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
                 && world.members().stream().noneMatch(Instance::isHeapFull)) {
-            double exchanges = world.instances().stream().mapToDouble(IdleChecker::exchangesPerSecond).sum() * WINDOW;
+            double exchanges = world.instances().stream().mapToDouble(this::exchangesPerSecond).sum() * WINDOW;
             holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * exchanges);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
             
@@ -110,12 +113,17 @@ final class IdleChecker {
         return found;
     }
 
-    /** "Several topics of one interval are compared by one hash". Probes have an interval of 1 s. */
-    private static double exchangesPerSecond(Instance instance) {
-        return Stream.concat(Stream.of(ofSeconds(1)), instance.topics.values().stream().map(topic -> topic.mode().interval()))
-                .distinct()
-                .mapToDouble(interval -> 1_000.0 / interval.toMillis())
-                .sum();
+    /**
+     * "Several topics of one interval are compared by one hash". That hash differs between nodes that have different
+     * intervals for a topic, and then "each topic is compared on its own".
+     */
+    private double exchangesPerSecond(Instance instance) {
+        boolean areIntervalsEqual = world.members().stream().allMatch(other -> other.topics.values().stream().allMatch(topic ->
+                topic.mode().interval().equals(instance.topics.getOrDefault(topic.name(), topic).mode().interval())));
+        Stream<Duration> intervals = Stream.concat(
+                Collections.nCopies(HIDDEN_TOPICS, Mode.DEFAULT_INTERVAL).stream(),
+                instance.topics.values().stream().map(topic -> topic.mode().interval()));
+        return (areIntervalsEqual ? intervals.distinct() : intervals).mapToDouble(interval -> 1_000.0 / interval.toMillis()).sum();
     }
 
     private Map<String, Long> totals() {
