@@ -9,6 +9,9 @@ interface Checker {
     /** Performs a step if it belongs to this feature. The node is up, not paused and not leaving. */
     default void perform(Step step, Instance instance) {}
 
+    /** Checks a member when another one, which began to leave at that time, has reported a complete handover. */
+    default void handedOver(Instance leaver, Instance member, long since) {}
+
     /** Checks what must always hold. Called after each step, and at least once a second. */
     default void observe() {}
 

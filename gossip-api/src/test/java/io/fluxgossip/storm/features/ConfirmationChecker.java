@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class ConfirmationChecker implements Checker {
         Ack ack = List.of(Ack.all(), Ack.holders(), Ack.majority(), Ack.of(2), Ack.of(3)).get(variant);
         long listed = 1L + caller.node.currentMembers().size();
         long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L).get(variant);
-        boolean isEasy = world.calmFor() > World.SPREAD && holders.size() == members.size() && members.size() >= needed;
+        boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
         Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);
         waits.add(wait);
         topic.topic(caller)
@@ -102,6 +103,10 @@ final class ConfirmationChecker implements Checker {
     @Override
     public void probe() {
         for (TopicChecker<?> topic : topics) {
+            topic.writes.stream()
+                    .filter(write -> world.plan.has(Feature.ACKS) && write.writer.isUp() && write.version != null)
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(last -> confirm(topic, last, Objects.requireNonNull(last.version), 0));
             if (topic instanceof ValueChecker values && world.plan.has(Feature.CONVERGED)) {
                 values.holders().stream().limit(2).forEach(member -> barriers.add(new Barrier(values, member, false)));
             }

@@ -56,10 +56,8 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
                 "counters: sum of unknown additions",
                 () -> describe(instance)));
         for (Write write : writes) {
-            // "The writes of a node that is disconnected for longer than twice tombstoneTtl while others consider it
-            // gone may be counted twice."
-            int allowed = world.hadAbsence(2L * plan.retention(), write.at, write.writer.endedAt) ? 2 : 1;
-            world.check(timesCounted(instance, write) <= allowed, "counters: counted too often", () -> describe(instance) + " with " + write);
+            // "Counters are exact after a partition [...] of up to 30 days", and no run is that long.
+            world.check(timesCounted(instance, write) <= 1, "counters: counted too often", () -> describe(instance) + " with " + write);
         }
         return writes.stream().filter(write -> timesCounted(instance, write) > 0).toList();
     }

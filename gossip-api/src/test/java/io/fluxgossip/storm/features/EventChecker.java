@@ -145,7 +145,7 @@ final class EventChecker implements Checker {
             // everything afterwards". Events are also missed if they "were lost with their sender", if "more than
             // fits" is sent, or if a clock is wrong.
             boolean hasReason = isSlow || !sender.isUp() || instance.isObserver() || world.clockJumps > 0
-                    || world.plan.has(Feature.BUDGETS) || world.hadAbsence(keep, at, world.now())
+                    || world.plan.has(Feature.BUDGETS) || world.hadAbsence(keep, at)
                     || firstCountable(sender) < earlier.getOrDefault(sender, 0);
             check(hasReason, "missed without a reason", sender);
         }
@@ -164,7 +164,7 @@ final class EventChecker implements Checker {
                     .limit(earlier.getOrDefault(sender, 0))
                     .filter(event -> world.clockJumps == 0 && !world.plan.has(Feature.BUDGETS) && !instance.isObserver())
                     .filter(event -> event.at < at - keep - 2_000 - (world.disturbedAt > event.at ? world.delays : 0))
-                    .filter(event -> !world.hadAbsence(keep, at, at))
+                    .filter(event -> !world.hadAbsence(keep, at))
                     .count());
         }
 

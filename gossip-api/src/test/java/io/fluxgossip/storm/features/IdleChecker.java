@@ -1,7 +1,8 @@
 package io.fluxgossip.storm.features;
 
-import static java.time.Duration.ofSeconds;
-
+import io.fluxgossip.model.Mode;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.model.NodeId;
 import io.micrometer.core.instrument.Gauge;
@@ -22,10 +23,10 @@ final class Instance {
     /** The members that this node lists, each with the time since which it has done so without a break. */
     final Map<NodeId, Long> listedSince = new HashMap<>();
 
-    long endedAt = Long.MAX_VALUE;
-    long pausedUntil;
+    long pausedUntil = -1;
     long clockAhead;
     boolean isLeaving;
+    boolean hasCrashed;
 
     /** The last time at which the node was paused, or its disk was full or slow. */
     long diskStalledAt;
@@ -41,8 +42,12 @@ final class Instance {
     }
 
     boolean isUp() {
-        return endedAt == Long.MAX_VALUE && !node.isDisposed();
+        return !hasCrashed && !node.isDisposed();
     }
+
+    boolean isJoining() {
+ return node.currentHealth().state() == Health.State.JOINING;
+}
 
     boolean isObserver() {
         return number == 0;

@@ -1,7 +1,6 @@
 package io.fluxgossip.storm.features;
 
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.ReadableTopic;
@@ -80,7 +79,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         spec = spec.maxKeys(maxKeys(instance));
         spec = isPartial(instance) ? spec.partial() : spec;
         spec = plan.has(Feature.FEW_TOMBSTONES) ? spec.maxTombstones(FEW_TOMBSTONES) : spec;
-        return plan.has(Feature.DURABLE) ? spec.durable(syncsEachWrite() ? Fsync.eachWrite() : Fsync.every(ofSeconds(1))) : spec;
+        return plan.has(Feature.DURABLE) ? spec.durable(syncsEachWrite() ? Fsync.eachWrite() : Fsync.every(ofMillis(50 + plan.choose("fsync interval", 950)))) : spec;
     }
 
     /** Adds the settings of a merging topic, whose writes are all owned, all expire, or all stay. */
@@ -199,6 +198,16 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         });
     }
 
+    /** The member "has reported that it holds all that this node holds, its own writes and those of others". */
+    @Override
+    public final void handedOver(Instance leaver, Instance member, long since) {
+        if (openedAt.getOrDefault(member, Long.MAX_VALUE) < since) {
+            writes.stream()
+                    .filter(write -> write.holders.getOrDefault(leaver, Long.MAX_VALUE) <= since)
+                    .forEach(write -> expect(member, write, "left without handover"));
+        }
+    }
+
     /** Records a write and makes the call. */
     final void submit(Write write, Mono<Version> call) {
         Instance writer = write.writer;
@@ -260,14 +269,14 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private long tolerance(Write write) {
         // A journal is dated "by the node's clock [...]: values with a time to live have aged since".
-        return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) && world.clockJumps > 0 ? 2 * world.clockJumps : 0);
+        return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) ? world.clockJumps : 0);
     }
 
     /** Whether the members may have forgotten that this write has deleted or replaced a value. */
     final boolean mayBeForgotten(Write write, long retention) {
         // "After a longer absence, a node may bring back a value that it alone still holds."
         // maxTombstones: "Beyond it the oldest are forgotten, on other nodes as well."
-        return world.hadAbsence(retention, write.at, world.now())
+        return world.hadAbsence(retention, write.at)
                 || (plan.has(Feature.FEW_TOMBSTONES) && writes.size() > FEW_TOMBSTONES);
     }
 

@@ -44,7 +44,11 @@ final class WorkChecker implements Checker {
         SLOW_TO_STOP,
         IGNORES_STOP,
         FAILS,
-        THROWS
+        THROWS;
+
+        static Behaviour of(String value) {
+            return valueOf(value.substring(0, value.indexOf(' ')));
+        }
     }
 
     /** One start of work. Times are virtual milliseconds, and -1 until the event has happened. */
@@ -131,7 +135,7 @@ final class WorkChecker implements Checker {
 
     private Mono<?> work(Instance instance, String row, String value, Mono<Void> stop) {
         Start start = new Start(instance, row, value, world.now());
-        Behaviour behaviour = world.areFaultsOver() ? Behaviour.PROMPT : Behaviour.valueOf(value.substring(0, value.indexOf(' ')));
+        Behaviour behaviour = world.areFaultsOver() ? Behaviour.PROMPT : Behaviour.of(value);
         Mono<Long> later = Mono.delay(ofMillis(1_500), world.cluster.scheduler());
         RuntimeException failure = new IllegalStateException("the work fails");
         return switch (behaviour) {
@@ -187,6 +191,19 @@ final class WorkChecker implements Checker {
             // "After 5 s (stopWithin) it is cancelled."
             long due = Math.max(start.stoppedAt, start.instance.pausedUntil) + STOP_WITHIN + World.TICK;
             world.check(start.stoppedAt < 0 || world.now() <= due, "work: not cancelled", start::toString);
+        }
+    }
+
+    /** Work that does not fail has to run within seconds after the members have found each other. */
+    @Override
+    public void probe() {
+        List<Instance> up = candidates.keySet().stream().filter(Instance::isUp).toList();
+        // Async mode takes "several intervals" for each step of a handover.
+        if (up.size() >= atLeast && world.plan.has(Feature.SHARDS) && !world.plan.has(Feature.MODES) && !world.plan.has(Feature.BUDGETS)) {
+            Objects.requireNonNull(topics.get(up.get(0))).rows.snapshot().forEach((row, value) -> world.check(
+                    Behaviour.of(value).compareTo(Behaviour.FAILS) >= 0 || running().stream().anyMatch(start -> start.row.equals(row)),
+                    "work: starts late",
+                    () -> row + " is not among " + running()));
         }
     }
 

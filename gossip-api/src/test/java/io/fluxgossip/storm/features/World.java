@@ -4,7 +4,6 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
@@ -83,6 +82,7 @@ final class World implements AutoCloseable {
     private final Map<List<Integer>, Long> cutSince = new HashMap<>();
     private final List<Absence> absences = new ArrayList<>();
     private boolean isLossy;
+    private long cutAt = NEVER;
     private long restlessAt;
     private long largestClockError;
 
@@ -136,10 +136,9 @@ final class World implements AutoCloseable {
         return now() - restlessAt - largestClockError;
     }
 
-    /** Whether members were apart for longer than this, at some time between the two others. */
-    boolean hadAbsence(long longerThan, long from, long until) {
-        return absences.stream()
-                .anyMatch(gap -> gap.until - gap.from > longerThan && gap.until >= from && gap.from <= until);
+    /** Whether members were apart for longer than this, in an absence that has not ended before that time. */
+    boolean hadAbsence(long longerThan, long since) {
+        return absences.stream().anyMatch(gap -> gap.until - gap.from > longerThan && gap.until >= since);
     }
 
     /** Whether a message that one node sent at that time may have reached the other by now, on any path. */
@@ -229,10 +228,7 @@ final class World implements AutoCloseable {
             return;
         }
         switch (step.action()) {
-            case LEAVE -> {
-                instance.isLeaving = true;
-                instance.node.leave().subscribe();
-            }
+            case LEAVE -> leave(instance, step.amount() % 2 == 0);
             case PAUSE -> {
                 instance.pausedUntil = now() + step.amount();
                 cluster.pause(instance.name, ofMillis(step.amount()));
@@ -258,12 +254,12 @@ final class World implements AutoCloseable {
         String name = Step.nameOf(number);
         GossipNode node = number == 1 || latest.containsKey(number) ? cluster.restart(name, settings) : cluster.add(name, settings);
         Instance instance = new Instance(number, node, meters, now());
-        instance.pausedUntil = NEVER;
+        
         latest.put(number, instance);
         starts++;
         restlessAt = now();
         node.members().subscribe(event -> onMember(instance, event));
-        node.onDispose().subscribe(null, null, () -> instance.endedAt = Math.min(instance.endedAt, now()));
+        
         checkers.forEach(checker -> checker.open(instance));
     }
 
@@ -310,8 +306,26 @@ final class World implements AutoCloseable {
         check(!id.name().equals(Step.nameOf(0)), "observer is listed", () -> instance + " reports " + event);
     }
 
+    private void leave(Instance instance, boolean reportsFailure) {
+        long since = now();
+        instance.isLeaving = true;
+        if (!reportsFailure) {
+            instance.node.leave().subscribe();
+            return;
+        }
+        // The handover covers "every other member that is connected, not suspected and not leaving itself".
+        List<Instance> others = members().stream().filter(other -> instance.hasListed(other, since - TICK)).toList();
+        instance.node.leave(ofSeconds(15)).subscribe(null, notHandedOver -> {}, () -> {
+            if (disturbedAt < since - SPREAD && !plan.has(Feature.FEW_LINKS) && !instance.hasCrashed) {
+                others.stream()
+                        .filter(other -> other.isUp() && !other.isLeaving)
+                        .forEach(other -> checkers.forEach(checker -> checker.handedOver(instance, other, since)));
+            }
+        });
+    }
+
     private void crash(Instance instance) {
-        instance.endedAt = now();
+        instance.hasCrashed = true;
         disk(instance.number).crash(instance.name);
         cluster.crash(instance.name);
         if (plan.has(Feature.WIPED_DISKS)) {
@@ -399,14 +413,15 @@ final class World implements AutoCloseable {
         long now = now();
         List<Instance> members = members();
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
-        boolean areAllListed = members.stream()
-                .allMatch(one -> members.stream().allMatch(other -> one.equals(other) || one.hasListed(other, now)));
-        if (!areAllListed && (isDisturbed || Math.max(disturbedAt, splitAt) >= now - TICK)) {
+        
+        cutAt = !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused) ? now : cutAt;
+        List<Instance> joined = members.stream().filter(member -> !member.isJoining()).toList();
+        if (Math.max(cutAt, splitAt) >= now - TICK && !areAllListed(joined)) {
             splitAt = now;
         }
         disturbedAt = isDisturbed ? now : disturbedAt;
         extinctAt = members.isEmpty() ? now : extinctAt;
-        boolean isApart = isDisturbed || !areAllListed || (plan.has(Feature.DURABLE) && members.size() < plan.members());
+        boolean isApart = isDisturbed || !areAllListed(members) || (plan.has(Feature.DURABLE) && members.size() < plan.members());
         if (isApart) {
             boolean goesOn = !absences.isEmpty() && absences.get(absences.size() - 1).until >= now;
             absences.add(new Absence(goesOn ? absences.remove(absences.size() - 1).from : now, now + CATCH_UP));
@@ -416,12 +431,16 @@ final class World implements AutoCloseable {
                 member.diskStalledAt = now;
             }
             boolean listsTheGone = member.listedSince.size() >= members.size();
-            boolean isJoining = member.node.currentHealth().state() == Health.State.JOINING;
-            if (isApart || listsTheGone || isJoining || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
+            
+            if (isApart || listsTheGone || member.isJoining() || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
                 restlessAt = now;
             }
         }
         checkers.forEach(Checker::observe);
+    }
+
+    private boolean areAllListed(List<Instance> nodes) {
+        return nodes.stream().allMatch(one -> nodes.stream().allMatch(other -> one.equals(other) || one.hasListed(other, now())));
     }
 
     @Override

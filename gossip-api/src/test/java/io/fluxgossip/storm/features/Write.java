@@ -15,7 +15,7 @@ final class Write {
 
     final long at;
     final long delaysBefore;
-    final long clockJumpsBefore;
+    
 
     /** The members that have made, shown or confirmed this write, each with the time of the first such evidence. */
     final Map<Instance, Long> holders = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class Write {
         this.value = value;
         this.at = world.now();
         this.delaysBefore = world.delays;
-        this.clockJumpsBefore = world.clockJumps;
+        
     }
 
     /** "It survives as long as one node is running. A durable topic [...] survives when all nodes stop." */
