@@ -161,7 +161,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     }
 
     private boolean mayBeRemoved(Instance instance, Write write, String item) {
-        // A merge "writes the result", which takes the place of the earlier writes and ends with its own writer.
+        // A merge "writes the result" in place of the value that it has read, so that value ends with the merge.
         return writesOf(write.key)
                 .filter(later -> effect(later).possibly.contains(write))
                 .anyMatch(later -> effect(later).removed.contains(item)

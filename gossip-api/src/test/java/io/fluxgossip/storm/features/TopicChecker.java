@@ -253,8 +253,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Whether the write may have expired or lost its owner, as this node sees it. */
     final boolean mayHaveEnded(Instance instance, Write write) {
-        // "When the node fails, leaves or restarts, all others remove the value by themselves."
-        boolean isOwnerGone = !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.TICK);
+        // "When the node fails, leaves or restarts, all others remove the value by themselves. If it was only
+        // disconnected, its values are back when it reconnects."
+        boolean isOwnerGone = !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
                 || (write.lifetime > 0 && world.now() >= write.at + write.lifetime - tolerance(write));
     }

@@ -43,7 +43,7 @@ final class World implements AutoCloseable {
     static final int SPREAD = 30_000;
 
     /** Time that nodes get after an absence to exchange what they have missed. It counts as part of the absence. */
-    private static final int CATCH_UP = 6_000;
+    static final int CATCH_UP = 6_000;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -298,7 +298,7 @@ final class World implements AutoCloseable {
         } else {
             log(instance + " sees " + id.name() + " " + event.member().state());
             instance.listedSince.remove(id);
-            if (!instance.isObserver() && members().stream().anyMatch(other -> !other.isLeaving && other.node.id().life().equals(id))) {
+            if (event instanceof MemberEvent.Failed && !instance.isObserver() && members().stream().anyMatch(other -> other.node.id().life().equals(id))) {
                 splitAt = now();
             }
         }
