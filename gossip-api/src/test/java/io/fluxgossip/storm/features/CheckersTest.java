@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CheckersTest {
 
     @ParameterizedTest
-    @CsvSource({"PUT, values", "COUNT, counters", "WRITE_SET, sets", "WRITE_SIBLINGS, siblings", "WRITE_MERGED, merged"})
+    @CsvSource({"PUT, values", "COUNT, counters", "WRITE_SET, sets", "WRITE_SIBLINGS, siblings", "WRITE_MERGED, merged"
+    })
     void wipedDiskIsReportedAsLostWrite(Action write, String topic) {
         List<Step> steps = List.of(new Step(write, 1, 0, 4), Step.waiting(10_000), new Step(Action.CRASH, 1, 0, 0));
         Set<Feature> features = new TreeSet<>(write.needs);

@@ -59,7 +59,8 @@ final class ConfirmationChecker implements Checker {
         long calledAt = world.now();
         List<Instance> members = world.members();
         List<Instance> holders = topic.holders();
-        Ack ack = List.of(Ack.all(), Ack.holders(), Ack.majority(), Ack.of(2), Ack.of(3)).get(variant);
+        Ack ack = List.of(Ack.all(), Ack.holders(), Ack.majority(), Ack.of(2), Ack.of(3))
+                .get(variant);
         long listed = 1L + caller.node.currentMembers().size();
         long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L).get(variant);
         boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
@@ -72,32 +73,48 @@ final class ConfirmationChecker implements Checker {
                         held -> {
                             world.log(ack + " confirms " + write + ": " + held.by());
                             // "All members at the time of the call count."
-                            world.check(held.by().size() >= needed, "ack: too few members", () -> ack + " of " + listed + ": " + held);
+                            world.check(
+                                    held.by().size() >= needed,
+                                    "ack: too few members",
+                                    () -> ack + " of " + listed + ": " + held);
                             members.stream()
                                     .filter(member -> held.by().contains(member.name))
                                     .forEach(member -> topic.confirmed(member, write, "confirmed but not held"));
                         },
                         error -> {
-                            // "Ack.all(): Members that have failed or left do not count, unless all others have failed."
-                            boolean mustSucceed = isEasy && members.size() > 1 && caller.isUp()
+                            // "Ack.all(): Members that have failed or left do not count, unless all others have
+                            // failed."
+                            boolean mustSucceed = isEasy
+                                    && members.size() > 1
+                                    && caller.isUp()
                                     && world.calmFor() > world.now() - calledAt
-                                    && holders.stream().allMatch(member -> member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
+                                    && holders.stream()
+                                            .allMatch(member ->
+                                                    member.isUp() && topic.hasRoom(member) && !topic.isFull(member));
                             world.check(!mustSucceed, "ack: fails without a fault", () -> write + ": " + error);
                         });
     }
 
     private void await(TopicChecker<?> topic, Write write, Version version, Instance caller) {
-        Wait wait = new Wait(caller, "await", write, () -> write.survives() && (topic.hasRoom(caller) || topic.shown(caller).contains(write)));
+        Wait wait = new Wait(
+                caller,
+                "await",
+                write,
+                () -> write.survives()
+                        && (topic.hasRoom(caller) || topic.shown(caller).contains(write)));
         waits.add(wait);
-        topic.topic(caller).await(version).doFinally(signal -> waits.remove(wait)).subscribe(
-                arrived -> {
-                    // "If the writer crashed before it had sent the write or its successor, await can complete
-                    // without either."
-                    if (caller.isUp() && write.writer.isUp()) {
-                        topic.expect(caller, write, "awaited but not held");
-                    }
-                },
-                closed -> {});
+        topic.topic(caller)
+                .await(version)
+                .doFinally(signal -> waits.remove(wait))
+                .subscribe(
+                        arrived -> {
+                            // "If the writer crashed before it had sent the write or its successor, await can complete
+                            // without either."
+                            if (caller.isUp() && write.writer.isUp()) {
+                                topic.expect(caller, write, "awaited but not held");
+                            }
+                        },
+                        closed -> {});
     }
 
     @Override
@@ -116,7 +133,10 @@ final class ConfirmationChecker implements Checker {
     @Override
     public void settled() {
         for (Wait wait : waits) {
-            world.check(!wait.caller.isUp() || !wait.isDue.getAsBoolean(), wait.kind + " never ends", () -> wait.caller + " waits for " + wait.write);
+            world.check(
+                    !wait.caller.isUp() || !wait.isDue.getAsBoolean(),
+                    wait.kind + " never ends",
+                    () -> wait.caller + " waits for " + wait.write);
         }
         barriers.forEach(Barrier::settled);
     }
@@ -150,11 +170,16 @@ final class ConfirmationChecker implements Checker {
             world.log(caller + " emits the converged state " + state);
             for (Instance member : holders) {
                 // "Failed members do not count". "A member that crashes [...] loses what it has confirmed".
-                if (member.isUp() && !member.isLeaving && (member.equals(caller) || caller.hasListed(member, since - World.TICK))) {
+                if (member.isUp()
+                        && !member.isLeaving
+                        && (member.equals(caller) || caller.hasListed(member, since - World.TICK))) {
                     // "Each counted member holds every entry of an element, or a newer write of that key"
-                    state.values().forEach(value -> values.expect(member, values.writeOf(value), "converged but not held"));
+                    state.values()
+                            .forEach(value -> values.expect(member, values.writeOf(value), "converged but not held"));
                     // "The first element contains all that this node and the counted members held at the subscription"
-                    heldAtSubscription.getOrDefault(member, List.of()).forEach(write -> expectIn(state, write, "converged: no barrier"));
+                    heldAtSubscription
+                            .getOrDefault(member, List.of())
+                            .forEach(write -> expectIn(state, write, "converged: no barrier"));
                 }
             }
             if (last != null) {
@@ -167,7 +192,10 @@ final class ConfirmationChecker implements Checker {
         }
 
         private void expectIn(Map<String, String> state, Write write, String kind) {
-            world.check(values.accountsFor(caller, state.get(write.key), write), kind, () -> caller + " emits " + state + " without " + write);
+            world.check(
+                    values.accountsFor(caller, state.get(write.key), write),
+                    kind,
+                    () -> caller + " emits " + state + " without " + write);
         }
 
         /** "When writes stop, the last element is the state of the members." */
@@ -177,7 +205,10 @@ final class ConfirmationChecker implements Checker {
                     || (needsAll && values.holders().size() < world.members().size())
                     || !values.holders().stream().allMatch(values::hasRoom)
                     || caller.node.currentHealth().state() == Health.State.ISOLATED;
-            world.check(mayBeSilent || values.topic(caller).snapshot().equals(last), "converged: out of date", () -> values.describe(caller) + ", and emitted " + last);
+            world.check(
+                    mayBeSilent || values.topic(caller).snapshot().equals(last),
+                    "converged: out of date",
+                    () -> values.describe(caller) + ", and emitted " + last);
         }
     }
 }

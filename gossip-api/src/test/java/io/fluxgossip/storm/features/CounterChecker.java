@@ -57,9 +57,14 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
                 () -> describe(instance)));
         for (Write write : writes) {
             // "Counters are exact after a partition [...] of up to 30 days", and no run is that long.
-            world.check(timesCounted(instance, write) <= 1, "counters: counted too often", () -> describe(instance) + " with " + write);
+            world.check(
+                    timesCounted(instance, write) <= 1,
+                    "counters: counted too often",
+                    () -> describe(instance) + " with " + write);
         }
-        return writes.stream().filter(write -> timesCounted(instance, write) > 0).toList();
+        return writes.stream()
+                .filter(write -> timesCounted(instance, write) > 0)
+                .toList();
     }
 
     @Override

@@ -41,7 +41,8 @@ final class EventChecker implements Checker {
     @Override
     public void open(Instance instance) {
         if (world.shouldOpen(instance, NAME)) {
-            EventTopic<String> topic = instance.node.topic(world.configure(TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep)), instance));
+            EventTopic<String> topic = instance.node.topic(
+                    world.configure(TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep)), instance));
             topics.put(instance, topic);
             instance.topics.put(NAME, topic);
             subscriptions.add(new Subscription(instance, topic, 0));
@@ -68,7 +69,8 @@ final class EventChecker implements Checker {
         Sent event = new Sent(sender, ofSender.size(), world.now());
         byPayload.put(payload, event);
         ofSender.add(event);
-        topic.publish(payload).subscribe(null, error -> world.check(!sender.isUp(), "events: publish fails", error::toString));
+        topic.publish(payload)
+                .subscribe(null, error -> world.check(!sender.isUp(), "events: publish fails", error::toString));
     }
 
     /** Lost events are counted "as soon as any instance has received a later one". */
@@ -83,7 +85,9 @@ final class EventChecker implements Checker {
 
     @Override
     public void settled() {
-        subscriptions.stream().filter(subscription -> subscription.instance.isUp()).forEach(Subscription::settled);
+        subscriptions.stream()
+                .filter(subscription -> subscription.instance.isUp())
+                .forEach(Subscription::settled);
     }
 
     /** A plain subscription, a slow one, or one that resumes after its handler has failed. */
@@ -109,7 +113,11 @@ final class EventChecker implements Checker {
             sent.forEach((sender, events) -> earlier.put(sender, events.size()));
             Flux<Event<String>> events = (variant == 2 ? topic.resumable() : topic.events()).doOnNext(this::onEvent);
             if (isSlow) {
-                events.concatMap(event -> Mono.delay(ofSeconds(world.areFaultsOver() ? 0 : 12), world.cluster.scheduler()), 0).subscribe();
+                events.concatMap(
+                                event -> Mono.delay(
+                                        ofSeconds(world.areFaultsOver() ? 0 : 12), world.cluster.scheduler()),
+                                0)
+                        .subscribe();
             } else if (variant == 2) {
                 events.doOnNext(event -> failSometimes()).retry().subscribe();
             } else {
@@ -133,19 +141,27 @@ final class EventChecker implements Checker {
                 missed.remove(one.sender);
             } else if (event instanceof Event.Missed<String> gap) {
                 sent.keySet().stream()
-                        .filter(sender -> sender.node.id().life().equals(gap.sender().life()))
+                        .filter(sender ->
+                                sender.node.id().life().equals(gap.sender().life()))
                         .forEach(sender -> onMissed(sender, (int) gap.count()));
             }
         }
 
         private void onMissed(Instance sender, int count) {
             int total = missed.merge(sender, count, Integer::sum);
-            check(total <= sent.getOrDefault(sender, List.of()).size() - firstCountable(sender), "Missed counts too many", sender);
+            check(
+                    total <= sent.getOrDefault(sender, List.of()).size() - firstCountable(sender),
+                    "Missed counts too many",
+                    sender);
             // An instance that is disconnected "for a shorter time, including the time to reconnect, receives
             // everything afterwards". Events are also missed if they "were lost with their sender", if "more than
             // fits" is sent, or if a clock is wrong.
-            boolean hasReason = isSlow || !sender.isUp() || instance.isObserver() || world.clockJumps > 0
-                    || world.plan.has(Feature.BUDGETS) || world.hadAbsence(keep, at)
+            boolean hasReason = isSlow
+                    || !sender.isUp()
+                    || instance.isObserver()
+                    || world.clockJumps > 0
+                    || world.plan.has(Feature.BUDGETS)
+                    || world.hadAbsence(keep, at)
                     || firstCountable(sender) < earlier.getOrDefault(sender, 0);
             check(hasReason, "missed without a reason", sender);
         }
@@ -154,7 +170,10 @@ final class EventChecker implements Checker {
         private void checkCount(Instance sender, int index) {
             int firstCounted = index - missed.getOrDefault(sender, 0);
             check(firstCounted <= next.getOrDefault(sender, earlier.getOrDefault(sender, 0)), "lost silently", sender);
-            check(!missed.containsKey(sender) || firstCounted >= firstCountable(sender), "Missed counts too many", sender);
+            check(
+                    !missed.containsKey(sender) || firstCounted >= firstCountable(sender),
+                    "Missed counts too many",
+                    sender);
         }
 
         private int firstCountable(Instance sender) {
@@ -162,7 +181,8 @@ final class EventChecker implements Checker {
             // longer than keep to reach the cluster, or joins a full topic", or if the clocks differ by over 2 s.
             return next.getOrDefault(sender, (int) sent.getOrDefault(sender, List.of()).stream()
                     .limit(earlier.getOrDefault(sender, 0))
-                    .filter(event -> world.clockJumps == 0 && !world.plan.has(Feature.BUDGETS) && !instance.isObserver())
+                    .filter(event ->
+                            world.clockJumps == 0 && !world.plan.has(Feature.BUDGETS) && !instance.isObserver())
                     .filter(event -> event.at < at - keep - 2_000 - (world.disturbedAt > event.at ? world.delays : 0))
                     .filter(event -> !world.hadAbsence(keep, at))
                     .count());
@@ -177,9 +197,13 @@ final class EventChecker implements Checker {
         }
 
         private void check(boolean holds, String kind, Instance sender) {
-            world.check(holds, "events: " + kind, () -> instance + " subscribed at " + at + ", after " + earlier.getOrDefault(sender, 0)
-                    + " of " + sent.getOrDefault(sender, List.of()).size() + " events of " + sender + "; received up to " + next.get(sender)
-                    + ", then missed " + missed.get(sender));
+            world.check(
+                    holds,
+                    "events: " + kind,
+                    () -> instance + " subscribed at " + at + ", after " + earlier.getOrDefault(sender, 0)
+                            + " of " + sent.getOrDefault(sender, List.of()).size() + " events of " + sender
+                            + "; received up to " + next.get(sender)
+                            + ", then missed " + missed.get(sender));
         }
     }
 }

@@ -43,7 +43,8 @@ class FeatureStormTest {
                     throw new AssertionError(Reduction.report(plan, violation));
                 }
                 System.err.println("seed " + seed + ": " + kind + " " + violation.message());
-                failing.computeIfAbsent(kind, absent -> new ConcurrentSkipListSet<>()).add(seed);
+                failing.computeIfAbsent(kind, absent -> new ConcurrentSkipListSet<>())
+                        .add(seed);
             });
         };
         String range = System.getProperty("storm.range");
@@ -51,7 +52,8 @@ class FeatureStormTest {
             StormSeeds.each("storm of all features", SEEDS, run);
         } else {
             String[] ends = range.split("-", -1);
-            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])).forEach(run);
+            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
+                    .forEach(run);
         }
         failing.forEach((kind, seeds) -> System.err.println(kind + ": " + seeds));
         assertThat(failing.keySet()).as("kinds of violation").isEmpty();

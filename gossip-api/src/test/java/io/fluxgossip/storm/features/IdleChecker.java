@@ -52,8 +52,13 @@ final class IdleChecker {
 
     private void askForSizes() {
         if (world.plan.has(Feature.SHORT_RETENTION) && !world.plan.has(Feature.FEW_LINKS)) {
-            world.members().stream().limit(2).forEach(asking -> asking.node.topicsOfMembers().subscribe(answer ->
-                    answer.topics().forEach(topic -> bytes.put(List.of(answer.member().name(), topic.name()), topic.bytes()))));
+            world.members().stream()
+                    .limit(2)
+                    .forEach(asking -> asking.node
+                            .topicsOfMembers()
+                            .subscribe(answer -> answer.topics()
+                                    .forEach(topic ->
+                                            bytes.put(List.of(answer.member().name(), topic.name()), topic.bytes()))));
             world.advance(World.TICK);
         }
     }
@@ -74,13 +79,18 @@ final class IdleChecker {
             for (String topic : member.topics.keySet()) {
                 // Of a sender of events the "last number is remembered for a day".
                 if (member.gauge("tombstones", topic) > (topic.equals("events") ? world.starts : 0)) {
-                    found.put("age: tombstones remain", member + " has " + member.gauge("tombstones", topic) + " in " + topic);
+                    found.put(
+                            "age: tombstones remain",
+                            member + " has " + member.gauge("tombstones", topic) + " in " + topic);
                 }
             }
             for (TopicChecker<?> topic : topics) {
                 long held = bytes.getOrDefault(List.of(member.name, topic.name), 0L);
-                if (topic.holders().contains(member) && topic.holders().stream().allMatch(topic::hasRoom) && held > ENTRY_BYTES * topic.entriesNeeded(member)) {
-                    found.put("age: entries remain in " + topic.name, topic.describe(member) + " in " + held + " bytes");
+                if (topic.holders().contains(member)
+                        && topic.holders().stream().allMatch(topic::hasRoom)
+                        && held > ENTRY_BYTES * topic.entriesNeeded(member)) {
+                    found.put(
+                            "age: entries remain in " + topic.name, topic.describe(member) + " in " + held + " bytes");
                 }
             }
         }
@@ -95,22 +105,29 @@ final class IdleChecker {
         growth.replaceAll((meter, total) -> total - before.getOrDefault(meter, 0L));
         ToLongFunction<String> grown = meter -> growth.getOrDefault(meter, 0L);
         Map<String, Boolean> holds = new TreeMap<>();
-        holds.put("idle: entries are written", grown.applyAsLong("entries.pushed") + grown.applyAsLong("entries.applied") == 0);
+        holds.put(
+                "idle: entries are written",
+                grown.applyAsLong("entries.pushed") + grown.applyAsLong("entries.applied") == 0);
         holds.put("idle: journal grows", grown.applyAsLong("journal.bytes") <= 0);
         // "Only if the summary differs, each topic is compared on its own", and it does while a member is full.
         if (topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
                 && world.members().stream().noneMatch(Instance::isHeapFull)) {
-            double exchanges = world.instances().stream().mapToDouble(this::exchangesPerSecond).sum() * WINDOW;
+            double exchanges = world.instances().stream()
+                            .mapToDouble(this::exchangesPerSecond)
+                            .sum()
+                    * WINDOW;
             holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * exchanges);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
-            
+
             // "An idle cluster opens few connections"
             holds.put("idle: too many dials", grown.applyAsLong("dials") <= exchanges / 4);
             growth.put("expected exchanges", (long) exchanges);
         }
         world.log("traffic of " + WINDOW + " s: " + growth);
         Map<String, String> found = new TreeMap<>();
-        holds.entrySet().stream().filter(entry -> !entry.getValue()).forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
+        holds.entrySet().stream()
+                .filter(entry -> !entry.getValue())
+                .forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
         return found;
     }
 
@@ -119,18 +136,26 @@ final class IdleChecker {
      * intervals for a topic, and then "each topic is compared on its own".
      */
     private double exchangesPerSecond(Instance instance) {
-        boolean areIntervalsEqual = world.members().stream().allMatch(other -> other.topics.values().stream().allMatch(topic ->
-                topic.mode().interval().equals(instance.topics.getOrDefault(topic.name(), topic).mode().interval())));
+        boolean areIntervalsEqual = world.members().stream()
+                .allMatch(other -> other.topics.values().stream()
+                        .allMatch(topic -> topic.mode()
+                                .interval()
+                                .equals(instance.topics
+                                        .getOrDefault(topic.name(), topic)
+                                        .mode()
+                                        .interval())));
         Stream<Duration> intervals = Stream.concat(
                 Collections.nCopies(HIDDEN_TOPICS, Mode.DEFAULT_INTERVAL).stream(),
                 instance.topics.values().stream().map(topic -> topic.mode().interval()));
-        return (areIntervalsEqual ? intervals.distinct() : intervals).mapToDouble(interval -> 1_000.0 / interval.toMillis()).sum();
+        return (areIntervalsEqual ? intervals.distinct() : intervals)
+                .mapToDouble(interval -> 1_000.0 / interval.toMillis())
+                .sum();
     }
 
     private Map<String, Long> totals() {
         Map<String, Long> totals = new TreeMap<>();
         for (Instance instance : world.instances()) {
-            for (String meter : List.of("entries.pushed", "entries.applied", "exchanges.started",  "journal.bytes")) {
+            for (String meter : List.of("entries.pushed", "entries.applied", "exchanges.started", "journal.bytes")) {
                 totals.merge(meter, instance.total(meter), Long::sum);
             }
             totals.merge("messages", world.cluster.counts(instance.name).messages(), Long::sum);

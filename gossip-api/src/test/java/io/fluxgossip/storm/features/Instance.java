@@ -46,8 +46,8 @@ final class Instance {
     }
 
     boolean isJoining() {
- return node.currentHealth().state() == Health.State.JOINING;
-}
+        return node.currentHealth().state() == Health.State.JOINING;
+    }
 
     boolean isObserver() {
         return number == 0;

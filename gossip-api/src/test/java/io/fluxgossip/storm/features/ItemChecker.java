@@ -54,8 +54,11 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         Codec<String> text = Codec.utf8();
         return switch (action) {
             case WRITE_SET -> instance.node.topic(configureMerging(TopicSpec.set(name, text, text), instance));
-            case WRITE_SIBLINGS -> instance.node.topic(configureMerging(TopicSpec.siblings(name, text, text), instance));
-            default -> instance.node.topic(configureMerging(TopicSpec.of(name, text, text).merging(ItemChecker::union), instance));
+            case WRITE_SIBLINGS ->
+                instance.node.topic(configureMerging(TopicSpec.siblings(name, text, text), instance));
+            default ->
+                instance.node.topic(
+                        configureMerging(TopicSpec.of(name, text, text).merging(ItemChecker::union), instance));
         };
     }
 
@@ -113,7 +116,8 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
                 effect.certainly.add(earlier);
             }
         }
-        Write write = mergingWrite(instance, key, (carried.isEmpty() ? "" : "+" + carried) + (removed.isEmpty() ? "" : "-" + removed));
+        Write write = mergingWrite(
+                instance, key, (carried.isEmpty() ? "" : "+" + carried) + (removed.isEmpty() ? "" : "-" + removed));
         effects.put(write, effect);
         submit(write, call);
     }
@@ -127,7 +131,9 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     }
 
     private List<Write> carriers(String key, String item) {
-        return writesOf(key).filter(write -> effect(write).carried.contains(item)).toList();
+        return writesOf(key)
+                .filter(write -> effect(write).carried.contains(item))
+                .toList();
     }
 
     @Override
@@ -154,7 +160,8 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         Effect effect = effect(write);
         // "An element that one node adds and another removes is in the set." "Both values are kept until a node that
         // has seen them writes the key."
-        boolean hasCarried = effect.carried.stream().allMatch(item -> items.contains(item) || mayBeRemoved(instance, write, item));
+        boolean hasCarried =
+                effect.carried.stream().allMatch(item -> items.contains(item) || mayBeRemoved(instance, write, item));
         boolean lacksRemoved = effect.removed.stream()
                 .noneMatch(item -> items.contains(item) && effect.certainly.containsAll(carriers(write.key, item)));
         return hasCarried && (lacksRemoved || mayBeForgotten(write, Math.min(plan.retention(), REMOVAL_MEMORY)));
@@ -165,7 +172,9 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         return writesOf(write.key)
                 .filter(later -> effect(later).possibly.contains(write))
                 .anyMatch(later -> effect(later).removed.contains(item)
-                        || (action == Action.WRITE_MERGED && effect(later).carried.contains(item) && mayHaveEnded(instance, later)));
+                        || (action == Action.WRITE_MERGED
+                                && effect(later).carried.contains(item)
+                                && mayHaveEnded(instance, later)));
     }
 
     /** "A node that writes the same key or element again extends the lifetime of its earlier writes to it." */
@@ -193,7 +202,9 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
 
     @Override
     long entriesNeeded(Instance instance) {
-        long items = topic(instance).snapshot().values().stream().mapToLong(value -> itemsOf(value).size()).sum();
+        long items = topic(instance).snapshot().values().stream()
+                .mapToLong(value -> itemsOf(value).size())
+                .sum();
         return items * (world.members().size() + 1);
     }
 }

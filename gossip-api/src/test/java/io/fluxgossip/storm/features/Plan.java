@@ -21,7 +21,8 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
     /** Draws the plan of a seed, with some features forced on or off. Half of the plans have at most 3 members. */
     static Plan of(long seed, Set<Feature> on, Set<Feature> off) {
         SplittableRandom random = new SplittableRandom(seed);
-        int members = random.nextBoolean() ? random.nextInt(1, 4) : Math.min(random.nextInt(4, 10), random.nextInt(4, 12));
+        int members =
+                random.nextBoolean() ? random.nextInt(1, 4) : Math.min(random.nextInt(4, 10), random.nextInt(4, 12));
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
             if ((random.nextInt(100) < feature.percent || on.contains(feature)) && !off.contains(feature)) {

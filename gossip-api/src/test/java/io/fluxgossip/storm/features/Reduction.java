@@ -40,7 +40,8 @@ final class Reduction {
     static String report(Plan failing, Storm.Violation violation) {
         Plan reduced = reduce(failing, violation);
         List<String> trace = new ArrayList<>();
-        String message = repeat(reduced, violation, trace::add).orElse(violation).message();
+        String message =
+                repeat(reduced, violation, trace::add).orElse(violation).message();
         return violation.kind() + " " + message + "\n  " + reduced + "\n" + String.join("\n", trace);
     }
 
@@ -54,7 +55,9 @@ final class Reduction {
         for (Feature feature : plan.features()) {
             Set<Feature> fewer = new TreeSet<>(plan.features());
             fewer.remove(feature);
-            List<Step> steps = plan.steps().stream().filter(step -> !step.action().needs.contains(feature)).toList();
+            List<Step> steps = plan.steps().stream()
+                    .filter(step -> !step.action().needs.contains(feature))
+                    .toList();
             adopt(new Plan(plan.seed(), plan.members(), fewer, steps));
         }
     }
@@ -65,8 +68,10 @@ final class Reduction {
             int dropped = node;
             int last = plan.members();
             List<Step> steps = plan.steps().stream()
-                    .filter(step -> step.node() != dropped || step.action() == Action.PARTITION || step.action() == Action.HEAL)
-                    .map(step -> step.node() == last ? new Step(step.action(), dropped, step.target(), step.amount()) : step)
+                    .filter(step ->
+                            step.node() != dropped || step.action() == Action.PARTITION || step.action() == Action.HEAL)
+                    .map(step ->
+                            step.node() == last ? new Step(step.action(), dropped, step.target(), step.amount()) : step)
                     .toList();
             adopt(new Plan(plan.seed(), last - 1, plan.features(), steps));
         }
@@ -96,7 +101,9 @@ final class Reduction {
     }
 
     private void adopt(Plan candidate) {
-        if (!candidate.equals(plan) && runs++ < MAX_RUNS && repeat(candidate, violation, line -> {}).isPresent()) {
+        if (!candidate.equals(plan)
+                && runs++ < MAX_RUNS
+                && repeat(candidate, violation, line -> {}).isPresent()) {
             plan = candidate;
         }
     }

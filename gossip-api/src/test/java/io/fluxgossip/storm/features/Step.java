@@ -82,7 +82,11 @@ record Step(Action action, int node, int target, int amount) {
         return switch (action) {
             case WAIT -> "WAIT " + amount + " ms";
             case HEAL -> "HEAL";
-            case PARTITION -> "PARTITION " + BitSet.valueOf(new long[] {target}).stream().mapToObj(Step::nameOf).toList() + silence();
+            case PARTITION ->
+                "PARTITION "
+                        + BitSet.valueOf(new long[] {target}).stream()
+                                .mapToObj(Step::nameOf)
+                                .toList() + silence();
             case CUT_PAIR, CUT_ONE_WAY -> action + " " + nameOf(node) + " " + nameOf(target) + silence();
             case PAUSE, SET_CLOCK -> action + " " + nameOf(node) + " " + amount + " ms";
             case CRASH, LEAVE, START, OPEN_TOPICS, TOGGLE_CANDIDATE -> action + " " + nameOf(node);

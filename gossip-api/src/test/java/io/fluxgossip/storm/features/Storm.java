@@ -36,8 +36,11 @@ final class Storm {
         try (world) {
             run(world, addCheckers(world), last);
         } catch (RuntimeException | AssertionError failure) {
-            world.check(false, "throws " + failure.getClass().getSimpleName(), () -> failure + " at "
-                    + Stream.of(failure.getStackTrace()).limit(6).toList());
+            world.check(
+                    false,
+                    "throws " + failure.getClass().getSimpleName(),
+                    () -> failure + " at "
+                            + Stream.of(failure.getStackTrace()).limit(6).toList());
         }
         return List.copyOf(world.violations.values());
     }
@@ -61,10 +64,16 @@ final class Storm {
     private static boolean recover(World world, List<TopicChecker<?>> topics) {
         world.endFaults();
         boolean isCalm = world.advanceUntil(() -> world.calmFor() > 5_000, REUNION);
-        world.check(isCalm, "members do not find each other", () -> world.members().stream()
-                .map(member -> member + " lists " + member.node.currentMembers().stream().map(Member::name).toList())
-                .toList()
-                .toString());
+        world.check(
+                isCalm,
+                "members do not find each other",
+                () -> world.members().stream()
+                        .map(member -> member + " lists "
+                                + member.node.currentMembers().stream()
+                                        .map(Member::name)
+                                        .toList())
+                        .toList()
+                        .toString());
         if (isCalm) {
             world.checkers.forEach(Checker::probe);
             world.advance(SETTLING);

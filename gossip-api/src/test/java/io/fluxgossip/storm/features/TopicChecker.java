@@ -79,7 +79,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         spec = spec.maxKeys(maxKeys(instance));
         spec = isPartial(instance) ? spec.partial() : spec;
         spec = plan.has(Feature.FEW_TOMBSTONES) ? spec.maxTombstones(FEW_TOMBSTONES) : spec;
-        return plan.has(Feature.DURABLE) ? spec.durable(syncsEachWrite() ? Fsync.eachWrite() : Fsync.every(ofMillis(50 + plan.choose("fsync interval", 950)))) : spec;
+        return plan.has(Feature.DURABLE)
+                ? spec.durable(
+                        syncsEachWrite()
+                                ? Fsync.eachWrite()
+                                : Fsync.every(ofMillis(50 + plan.choose("fsync interval", 950))))
+                : spec;
     }
 
     /** Adds the settings of a merging topic, whose writes are all owned, all expire, or all stay. */
@@ -100,12 +105,16 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     private int commonLifetime() {
-        return plan.has(Feature.LIFETIMES) && plan.choose("ends " + name, 3) == 1 ? 5_000 + plan.choose(name, 60_000) : 0;
+        return plan.has(Feature.LIFETIMES) && plan.choose("ends " + name, 3) == 1
+                ? 5_000 + plan.choose(name, 60_000)
+                : 0;
     }
 
     private int maxKeys(Instance instance) {
         String label = "limit " + name + plan.choose("equal limits", 2) * instance.number;
-        return plan.has(Feature.LIMITS) && !instance.isObserver() ? 2 + plan.choose(label, name.equals("values") ? 6 : 12) : 100_000;
+        return plan.has(Feature.LIMITS) && !instance.isObserver()
+                ? 2 + plan.choose(label, name.equals("values") ? 6 : 12)
+                : 100_000;
     }
 
     private boolean isPartial(Instance instance) {
@@ -127,7 +136,11 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
      * a key has an entry of its own", and a key may have one more for the nodes that have left.
      */
     long mostEntries(Instance instance) {
-        return writes.stream().filter(write -> !write.isRefused).map(write -> List.of(write.writer, slotOf(write))).distinct().count()
+        return writes.stream()
+                        .filter(write -> !write.isRefused)
+                        .map(write -> List.of(write.writer, slotOf(write)))
+                        .distinct()
+                        .count()
                 + writes.stream().map(this::slotOf).distinct().count();
     }
 
@@ -137,26 +150,38 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     final boolean hasRunningLifetimes() {
-        return holders().stream().flatMap(member -> lastShown.getOrDefault(member, List.of()).stream()).anyMatch(write -> write.lifetime > 0)
-                || writes.stream().anyMatch(write -> write.lifetime > 0 && world.now() < write.at + write.lifetime + EXPIRY_TOLERANCE);
+        return holders().stream()
+                        .flatMap(member -> lastShown.getOrDefault(member, List.of()).stream())
+                        .anyMatch(write -> write.lifetime > 0)
+                || writes.stream()
+                        .anyMatch(write ->
+                                write.lifetime > 0 && world.now() < write.at + write.lifetime + EXPIRY_TOLERANCE);
     }
 
     /** Checks the members that may be full by writing a new key: one that accepts it had room for what it lacks. */
     final void checkThatRoomIsUsed() {
         for (Instance member : holders()) {
-            List<Write> lacking = writes.stream().filter(write -> write.survives() && !accountsFor(member, write)).toList();
+            List<Write> lacking = writes.stream()
+                    .filter(write -> write.survives() && !accountsFor(member, write))
+                    .toList();
             if (!hasRoom(member) && !lacking.isEmpty() && !plan.has(Feature.BUDGETS)) {
                 String before = describe(member);
-                writeNewKey(topic(member)).subscribe(
-                        accepted -> world.check(false, name + ": write lacks despite room", () -> before + " without " + lacking),
-                        refused -> {});
+                writeNewKey(topic(member))
+                        .subscribe(
+                                accepted -> world.check(
+                                        false,
+                                        name + ": write lacks despite room",
+                                        () -> before + " without " + lacking),
+                                refused -> {});
             }
         }
     }
 
     /** Returns the members that are up and have the topic open. */
     final List<Instance> holders() {
-        return topics.keySet().stream().filter(one -> one.isUp() && !one.isObserver()).toList();
+        return topics.keySet().stream()
+                .filter(one -> one.isUp() && !one.isObserver())
+                .toList();
     }
 
     final boolean hasRoom(Instance instance) {
@@ -224,7 +249,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                     // "With eachWrite() writes fail with a StorageException, but are applied and replicated."
                     write.isRefused = !(error instanceof StorageException) && writer.isUp();
                     boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
-                    boolean isExpected = error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
+                    boolean isExpected =
+                            error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
                     world.check(isExpected, name + ": unexpected error", () -> write + ": " + error);
                 });
     }
@@ -244,7 +270,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     final String describe(Instance instance) {
-        return topics.containsKey(instance) ? instance + " has " + format(topic(instance).snapshot()) : instance + " lacks the topic";
+        return topics.containsKey(instance)
+                ? instance + " has " + format(topic(instance).snapshot())
+                : instance + " lacks the topic";
     }
 
     String format(Map<String, ?> values) {
@@ -255,7 +283,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     final boolean mayHaveEnded(Instance instance, Write write) {
         // "When the node fails, leaves or restarts, all others remove the value by themselves. If it was only
         // disconnected, its values are back when it reconnects."
-        boolean isOwnerGone = !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
+        boolean isOwnerGone =
+                !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
                 || (write.lifetime > 0 && world.now() >= write.at + write.lifetime - tolerance(write));
     }
@@ -295,9 +324,13 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         for (Write write : writes) {
             // "Lost if the machine fails: the last interval, by default a second; up to two if the disk is slow"
             // After a full disk the node "tries again every 5 s".
-            write.isOnDisk = write.isOnDisk || (plan.has(Feature.DURABLE) && write.holders.entrySet().stream()
-                    .anyMatch(held -> held.getKey().isUp()
-                            && world.now() > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000) + 2_000));
+            write.isOnDisk = write.isOnDisk
+                    || (plan.has(Feature.DURABLE)
+                            && write.holders.entrySet().stream()
+                                    .anyMatch(held -> held.getKey().isUp()
+                                            && world.now()
+                                                    > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000)
+                                                            + 2_000));
             if (Math.min(world.calmFor(), world.now() - write.at) > World.SPREAD && write.survives()) {
                 expectEverywhere(write);
             }
@@ -311,14 +344,17 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             lastShown.put(member, shown(member));
             lastShown.getOrDefault(member, List.of()).forEach(write -> write.holders.putIfAbsent(member, world.now()));
             // "A value disappears only because of a newer write, a delete, or the end of its lifetime."
-            writes.stream().filter(write -> write.holders.containsKey(member)).forEach(write -> expect(member, write, "held write undone"));
+            writes.stream()
+                    .filter(write -> write.holders.containsKey(member))
+                    .forEach(write -> expect(member, write, "held write undone"));
         }
         for (Write write : lastShown.getOrDefault(member, List.of())) {
             Supplier<String> message = () -> describe(member) + " with " + write;
             world.check(!write.isRefused, name + ": refused write applied", message);
             world.check(!mustHaveEnded(lastRenewal(write)), name + ": value outlives its end", message);
             // "Without a store, the state is gone when the last instance stops." An observer is no instance.
-            world.check(plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer refills the members", message);
+            world.check(
+                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer refills the members", message);
         }
     }
 
@@ -344,9 +380,14 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     public void settled() {
         List<Instance> withRoom = holders().stream().filter(this::hasRoom).toList();
         for (Instance member : withRoom) {
-            writes.stream().filter(write -> write.holders.containsKey(member)).forEach(write -> expect(member, write, "write lost for good"));
+            writes.stream()
+                    .filter(write -> write.holders.containsKey(member))
+                    .forEach(write -> expect(member, write, "write lost for good"));
             // A node is not ready only "while its limits keep it from holding what a member holds".
-            world.check(ready.contains(member), name + ": never ready", () -> member + " is " + member.node.currentHealth());
+            world.check(
+                    ready.contains(member),
+                    name + ": never ready",
+                    () -> member + " is " + member.node.currentHealth());
         }
         if (withRoom.isEmpty()) {
             return;

@@ -30,7 +30,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     /** For each node, the content that its streams have delivered, and what that should be. */
     private final Map<Instance, List<Follower>> followers = new HashMap<>();
 
-    private record Follower(String stream, Map<String, Object> content, Function<Map<String, String>, Map<String, ?>> query) {}
+    private record Follower(
+            String stream, Map<String, Object> content, Function<Map<String, String>, Map<String, ?>> query) {}
 
     ValueChecker(World world) {
         super(world, "values");
@@ -38,7 +39,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
 
     @Override
     Topic<String, String> openOn(Instance instance) {
-        Topic<String, String> topic = instance.node.topic(configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
+        Topic<String, String> topic =
+                instance.node.topic(configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
         Follower changes = new Follower("changes", new HashMap<>(), values -> values);
         topic.changes().subscribe(change -> {
             if (change instanceof Change.Put<String, String> put) {
@@ -48,15 +50,22 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
             } else if (change instanceof Change.Removed<String, String> removed) {
                 changes.content.remove(removed.key());
                 writes.stream()
-                        .filter(write -> write.value.isEmpty() && removed.version().equals(write.version) && !instance.isObserver())
+                        .filter(write -> write.value.isEmpty()
+                                && removed.version().equals(write.version)
+                                && !instance.isObserver())
                         .forEach(write -> write.holders.putIfAbsent(instance, world.now()));
             }
         });
         followers.put(instance, new ArrayList<>(List.of(changes)));
         if (plan.has(Feature.VIEWS)) {
-            Follower view = new Follower("view", new HashMap<>(), values -> values.values().stream()
-                    .collect(Collectors.groupingBy(ValueChecker::lastDigit, Collectors.counting())));
-            topic.view().countBy((key, value) -> lastDigit(value)).<Object>mapValues((digit, count) -> count)
+            Follower view = new Follower(
+                    "view",
+                    new HashMap<>(),
+                    values -> values.values().stream()
+                            .collect(Collectors.groupingBy(ValueChecker::lastDigit, Collectors.counting())));
+            topic.view()
+                    .countBy((key, value) -> lastDigit(value))
+                    .<Object>mapValues((digit, count) -> count)
                     .diffs(ofMillis(100))
                     .subscribe(diff -> diff.applyTo(view.content));
             followers.put(instance, List.of(changes, view));
@@ -95,27 +104,40 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         // "A write wins against any that its writer had seen."
         submit(write, call.doOnNext(version -> {
             Version seen = before == null ? null : writeOf(before).version;
-            world.check(seen == null || seen.compareTo(version) < 0, "values: write loses against a seen one", () -> write + " after " + before);
+            world.check(
+                    seen == null || seen.compareTo(version) < 0,
+                    "values: write loses against a seen one",
+                    () -> write + " after " + before);
         }));
     }
 
     /** Returns a write on the condition that the key has no value, or that a certain write to it was the last. */
     private Mono<Version> conditional(Topic<String, String> topic, Write write, int variant) {
         String before = topic.get(write.key);
-        List<Write> ofKey = writes.stream().filter(other -> other.key.equals(write.key) && !other.value.isEmpty()).toList();
-        Write expected = ofKey.isEmpty() || variant % 3 == 0 ? null : ofKey.get(Math.max(0, ofKey.size() - variant % 3));
+        List<Write> ofKey = writes.stream()
+                .filter(other -> other.key.equals(write.key) && !other.value.isEmpty())
+                .toList();
+        Write expected =
+                ofKey.isEmpty() || variant % 3 == 0 ? null : ofKey.get(Math.max(0, ofKey.size() - variant % 3));
         Version version = expected == null ? null : expected.version;
         boolean holds = before == null ? version == null : version != null && version.equals(writeOf(before).version);
         // The outcome is known only if the write does not wait for the topic to be ready.
         BooleanSupplier isImmediate = () -> world.now() == write.at && Objects.equals(before, topic.get(write.key));
         return topic.put(write.key, write.value, version == null ? Put.plain().ifAbsent() : Put.ifVersion(version))
-                .doOnNext(written -> world.check(holds || before == null || world.now() > write.at, "values: condition ignored", write::toString))
-                .doOnError(WriteConflictException.class, conflict -> world.check(!holds || !isImmediate.getAsBoolean(), "values: false conflict", write::toString));
+                .doOnNext(written -> world.check(
+                        holds || before == null || world.now() > write.at,
+                        "values: condition ignored",
+                        write::toString))
+                .doOnError(
+                        WriteConflictException.class,
+                        conflict -> world.check(
+                                !holds || !isImmediate.getAsBoolean(), "values: false conflict", write::toString));
     }
 
     @Override
     List<Write> shown(Instance instance) {
-        return new TreeMap<>(topic(instance).snapshot()).values().stream().map(this::writeOf).toList();
+        return new TreeMap<>(topic(instance).snapshot())
+                .values().stream().map(this::writeOf).toList();
     }
 
     @Override
@@ -159,7 +181,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
                 // "Views wait until the topic is ready", which a full topic may never be.
                 boolean mayWait = follower.stream.equals("view") && follower.content.isEmpty() && !hasRoom(member);
                 world.check(
-                        mayWait || follower.content.equals(follower.query.apply(topic(member).snapshot())),
+                        mayWait
+                                || follower.content.equals(
+                                        follower.query.apply(topic(member).snapshot())),
                         "values: " + follower.stream + " out of date",
                         () -> describe(member) + ", its subscriber " + follower.content);
             }

@@ -61,7 +61,8 @@ final class WorkChecker implements Checker {
         long endedAt = -1;
 
         /** Whether the work completed, failed or was cancelled. */
-        @Nullable SignalType end;
+        @Nullable
+        SignalType end;
 
         Start(Instance instance, String row, String value, long at) {
             this.instance = instance;
@@ -76,7 +77,8 @@ final class WorkChecker implements Checker {
 
         @Override
         public String toString() {
-            return row + "=" + value + " on " + instance + " since " + at + (end == null ? "" : ", " + end + " at " + endedAt);
+            return row + "=" + value + " on " + instance + " since " + at
+                    + (end == null ? "" : ", " + end + " at " + endedAt);
         }
     }
 
@@ -94,7 +96,8 @@ final class WorkChecker implements Checker {
     }
 
     private Topic<String, String> open(Instance instance, String name) {
-        Topic<String, String> topic = instance.node.topic(world.configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
+        Topic<String, String> topic =
+                instance.node.topic(world.configure(TopicSpec.of(name, Codec.utf8(), Codec.utf8()), instance));
         instance.topics.put(name, topic);
         return topic;
     }
@@ -107,29 +110,47 @@ final class WorkChecker implements Checker {
             String value = Behaviour.values()[Math.max(0, step.amount() % 8 - 3)] + " " + step.amount();
             (step.amount() < 12 ? own.rows.remove(key) : own.rows.put(key, value)).subscribe(null, refused -> {});
         } else if (own != null && step.action() == Action.TOGGLE_CANDIDATE) {
-            Optional.ofNullable(candidates.remove(instance)).ifPresentOrElse(Disposable::dispose, () -> becomeCandidate(instance));
+            Optional.ofNullable(candidates.remove(instance))
+                    .ifPresentOrElse(Disposable::dispose, () -> becomeCandidate(instance));
         }
     }
 
     private void becomeCandidate(Instance instance) {
         Topics own = Objects.requireNonNull(topics.get(instance));
-        Mono<Void> shards = Mono.defer(() -> instance.node.shards("shards").atLeast(atLeast).stopWithin(ofMillis(STOP_WITHIN))
+        Mono<Void> shards = Mono.defer(() -> instance.node
+                .shards("shards")
+                .atLeast(atLeast)
+                .stopWithin(ofMillis(STOP_WITHIN))
                 .run(own.rows.view(), (row, value, stop) -> work(instance, row, value, stop)));
-        Mono<Void> singleton = Mono.defer(() -> instance.node.singleton(SINGLETON).atLeast(atLeast).stopWithin(ofMillis(STOP_WITHIN))
+        Mono<Void> singleton = Mono.defer(() -> instance.node
+                .singleton(SINGLETON)
+                .atLeast(atLeast)
+                .stopWithin(ofMillis(STOP_WITHIN))
                 .run(stop -> recorded(new Start(instance, SINGLETON, "", world.now()), stop, mirror(own, stop))));
-        candidates.put(instance, Mono.when(
-                        world.plan.has(Feature.SHARDS) ? shards : Mono.empty(),
-                        world.plan.has(Feature.SINGLETON) ? singleton : Mono.empty())
-                .subscribe(null, error -> world.check(!instance.isUp() || world.plan.has(Feature.BUDGETS), "work: run fails", error::toString)));
+        candidates.put(
+                instance,
+                Mono.when(
+                                world.plan.has(Feature.SHARDS) ? shards : Mono.empty(),
+                                world.plan.has(Feature.SINGLETON) ? singleton : Mono.empty())
+                        .subscribe(
+                                null,
+                                error -> world.check(
+                                        !instance.isUp() || world.plan.has(Feature.BUDGETS),
+                                        "work: run fails",
+                                        error::toString)));
     }
 
     /** Returns one of the two mirrors of the manual: of a view after a barrier, or of a table that is polled. */
     private Mono<Void> mirror(Topics own, Mono<Void> stop) {
         if (world.plan.choose("mirror", 2) == 0) {
-            return own.rows.converged(Ack.holders()).next().takeUntilOther(stop)
+            return own.rows
+                    .converged(Ack.holders())
+                    .next()
+                    .takeUntilOther(stop)
                     .then(own.copy.mirror(own.rows.view().diffs(ofMillis(50)).takeUntilOther(stop)));
         }
-        Flux<Long> polls = Flux.interval(ofSeconds(2), world.cluster.scheduler()).onBackpressureDrop();
+        Flux<Long> polls =
+                Flux.interval(ofSeconds(2), world.cluster.scheduler()).onBackpressureDrop();
         return own.copy.mirrorMaps(polls.map(poll -> own.rows.snapshot()).takeUntilOther(stop));
     }
 
@@ -199,11 +220,18 @@ final class WorkChecker implements Checker {
     public void probe() {
         List<Instance> up = candidates.keySet().stream().filter(Instance::isUp).toList();
         // Async mode takes "several intervals" for each step of a handover.
-        if (up.size() >= atLeast && world.plan.has(Feature.SHARDS) && !world.plan.has(Feature.MODES) && !world.plan.has(Feature.BUDGETS)) {
-            Objects.requireNonNull(topics.get(up.get(0))).rows.snapshot().forEach((row, value) -> world.check(
-                    Behaviour.of(value).compareTo(Behaviour.FAILS) >= 0 || running().stream().anyMatch(start -> start.row.equals(row)),
-                    "work: starts late",
-                    () -> row + " is not among " + running()));
+        if (up.size() >= atLeast
+                && world.plan.has(Feature.SHARDS)
+                && !world.plan.has(Feature.MODES)
+                && !world.plan.has(Feature.BUDGETS)) {
+            Objects.requireNonNull(topics.get(up.get(0)))
+                    .rows
+                    .snapshot()
+                    .forEach((row, value) -> world.check(
+                            Behaviour.of(value).compareTo(Behaviour.FAILS) >= 0
+                                    || running().stream().anyMatch(start -> start.row.equals(row)),
+                            "work: starts late",
+                            () -> row + " is not among " + running()));
         }
     }
 
@@ -217,7 +245,8 @@ final class WorkChecker implements Checker {
         List<String> expected = new ArrayList<>();
         // "There are fewer candidates than atLeast: Nothing runs."
         if (up.size() >= atLeast) {
-            Map<String, String> rows = Objects.requireNonNull(topics.get(up.get(0))).rows.snapshot();
+            Map<String, String> rows =
+                    Objects.requireNonNull(topics.get(up.get(0))).rows.snapshot();
             if (world.plan.has(Feature.SHARDS)) {
                 rows.forEach((row, value) -> expected.add(row + "=" + value));
             }
@@ -225,18 +254,32 @@ final class WorkChecker implements Checker {
                 expected.add(SINGLETON + "=");
                 // "Keeps this topic equal to a source"
                 topics.forEach((instance, own) -> world.check(
-                        !instance.isUp() || own.copy.snapshot().equals(rows) || running().stream().noneMatch(start -> start.row.equals(SINGLETON)),
+                        !instance.isUp()
+                                || own.copy.snapshot().equals(rows)
+                                || running().stream().noneMatch(start -> start.row.equals(SINGLETON)),
                         "work: mirror differs",
-                        () -> instance + " has " + new TreeMap<>(own.copy.snapshot()) + " instead of " + new TreeMap<>(rows)));
+                        () -> instance + " has " + new TreeMap<>(own.copy.snapshot()) + " instead of "
+                                + new TreeMap<>(rows)));
             }
         }
-        List<String> actual = running().stream().map(start -> start.row + "=" + start.value).sorted().toList();
+        List<String> actual = running().stream()
+                .map(start -> start.row + "=" + start.value)
+                .sorted()
+                .toList();
         Collections.sort(expected);
-        world.check(actual.equals(expected), actual.containsAll(expected) ? "work: too much runs" : "work: does not run", () -> running() + " instead of " + expected + " among " + up);
+        world.check(
+                actual.equals(expected),
+                actual.containsAll(expected) ? "work: too much runs" : "work: does not run",
+                () -> running() + " instead of " + expected + " among " + up);
         for (Instance instance : up) {
-            long own = running().stream().filter(start -> start.instance.equals(instance)).count();
+            long own = running().stream()
+                    .filter(start -> start.instance.equals(instance))
+                    .count();
             Map<String, Integer> reported = instance.node.runningWork();
-            world.check(reported.values().stream().mapToInt(rows -> rows).sum() == own, "work: runningWork is wrong", () -> instance + " reports " + reported + " of " + running());
+            world.check(
+                    reported.values().stream().mapToInt(rows -> rows).sum() == own,
+                    "work: runningWork is wrong",
+                    () -> instance + " reports " + reported + " of " + running());
         }
     }
 }

@@ -146,7 +146,8 @@ final class World implements AutoCloseable {
         List<Integer> reached = new ArrayList<>(List.of(from.number));
         for (int i = 0; i < reached.size() && sentAt < now(); i++) {
             for (int next : latest.keySet()) {
-                if (!reached.contains(next) && cutSince.getOrDefault(List.of(reached.get(i), next), Long.MAX_VALUE) >= sentAt) {
+                if (!reached.contains(next)
+                        && cutSince.getOrDefault(List.of(reached.get(i), next), Long.MAX_VALUE) >= sentAt) {
                     reached.add(next);
                 }
             }
@@ -187,7 +188,7 @@ final class World implements AutoCloseable {
     }
 
     void perform(Step step) {
-        
+
         log(step.toString());
         Instance instance = latest.get(step.node());
         switch (step.action()) {
@@ -197,9 +198,11 @@ final class World implements AutoCloseable {
                 isLossy = true;
                 cluster.loss(step.amount() / 200.0);
             }
-            case PARTITION -> latest.keySet().forEach(from -> latest.keySet().stream()
-                    .filter(to -> (step.target() >> from & 1) != (step.target() >> to & 1))
-                    .forEach(to -> cut(from, to, step)));
+            case PARTITION ->
+                latest.keySet()
+                        .forEach(from -> latest.keySet().stream()
+                                .filter(to -> (step.target() >> from & 1) != (step.target() >> to & 1))
+                                .forEach(to -> cut(from, to, step)));
             case CUT_ONE_WAY -> cut(step.node(), step.target(), step);
             case CUT_PAIR -> {
                 cut(step.node(), step.target(), step);
@@ -239,11 +242,13 @@ final class World implements AutoCloseable {
                 withAllTopics.add(instance.number);
                 checkers.forEach(checker -> checker.open(instance));
             }
-            case SWITCH_MODE -> instance.topics.values().stream()
-                    .skip(step.target() % Math.max(1, instance.topics.size()))
-                    .limit(1)
-                    .forEach(topic -> topic.switchTo(mode(step.amount()), step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL)
-                            .subscribe());
+            case SWITCH_MODE ->
+                instance.topics.values().stream()
+                        .skip(step.target() % Math.max(1, instance.topics.size()))
+                        .limit(1)
+                        .forEach(topic -> topic.switchTo(
+                                        mode(step.amount()), step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL)
+                                .subscribe());
             default -> checkers.forEach(checker -> checker.perform(step, instance));
         }
     }
@@ -252,14 +257,16 @@ final class World implements AutoCloseable {
         MeterRegistry meters = new SimpleMeterRegistry();
         UnaryOperator<NodeSpec> settings = spec -> settings(spec.meters(meters).seeds(seedsOf(number)), number);
         String name = Step.nameOf(number);
-        GossipNode node = number == 1 || latest.containsKey(number) ? cluster.restart(name, settings) : cluster.add(name, settings);
+        GossipNode node = number == 1 || latest.containsKey(number)
+                ? cluster.restart(name, settings)
+                : cluster.add(name, settings);
         Instance instance = new Instance(number, node, meters, now());
-        
+
         latest.put(number, instance);
         starts++;
         restlessAt = now();
         node.members().subscribe(event -> onMember(instance, event));
-        
+
         checkers.forEach(checker -> checker.open(instance));
     }
 
@@ -283,7 +290,8 @@ final class World implements AutoCloseable {
             spec = spec.detection(Detection.probing().withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4))));
         }
         if (plan.has(Feature.BUDGETS)) {
-            spec = spec.heapBudget(8_000 + 4_000L * plan.choose("budget" + plan.choose("equal budgets", 2) * number, 8));
+            spec = spec.heapBudget(8_000
+                    + 4_000L * plan.choose("budget" + plan.choose("equal budgets", 2) * number, 8));
         }
         return spec;
     }
@@ -298,7 +306,10 @@ final class World implements AutoCloseable {
         } else {
             log(instance + " sees " + id.name() + " " + event.member().state());
             instance.listedSince.remove(id);
-            if (event instanceof MemberEvent.Failed && !instance.isObserver() && members().stream().anyMatch(other -> other.node.id().life().equals(id))) {
+            if (event instanceof MemberEvent.Failed
+                    && !instance.isObserver()
+                    && members().stream()
+                            .anyMatch(other -> other.node.id().life().equals(id))) {
                 splitAt = now();
             }
         }
@@ -314,7 +325,9 @@ final class World implements AutoCloseable {
             return;
         }
         // The handover covers "every other member that is connected, not suspected and not leaving itself".
-        List<Instance> others = members().stream().filter(other -> instance.hasListed(other, since - TICK)).toList();
+        List<Instance> others = members().stream()
+                .filter(other -> instance.hasListed(other, since - TICK))
+                .toList();
         instance.node.leave(ofSeconds(15)).subscribe(null, notHandedOver -> {}, () -> {
             if (disturbedAt < since - SPREAD && !plan.has(Feature.FEW_LINKS) && !instance.hasCrashed) {
                 others.stream()
@@ -360,7 +373,7 @@ final class World implements AutoCloseable {
         if (from != to && latest.containsKey(from) && latest.containsKey(to)) {
             cutSince.putIfAbsent(List.of(from, to), now());
             if (step.isSilent()) {
- cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
+                cluster.cutSilently(Step.nameOf(from), Step.nameOf(to));
             } else {
                 cluster.cut(Step.nameOf(from), Step.nameOf(to));
             }
@@ -413,15 +426,17 @@ final class World implements AutoCloseable {
         long now = now();
         List<Instance> members = members();
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
-        
+
         cutAt = !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused) ? now : cutAt;
-        List<Instance> joined = members.stream().filter(member -> !member.isJoining()).toList();
+        List<Instance> joined =
+                members.stream().filter(member -> !member.isJoining()).toList();
         if (Math.max(cutAt, splitAt) >= now - TICK && !areAllListed(joined)) {
             splitAt = now;
         }
         disturbedAt = isDisturbed ? now : disturbedAt;
         extinctAt = members.isEmpty() ? now : extinctAt;
-        boolean isApart = isDisturbed || !areAllListed(members) || (plan.has(Feature.DURABLE) && members.size() < plan.members());
+        boolean isApart =
+                isDisturbed || !areAllListed(members) || (plan.has(Feature.DURABLE) && members.size() < plan.members());
         if (isApart) {
             boolean goesOn = !absences.isEmpty() && absences.get(absences.size() - 1).until >= now;
             absences.add(new Absence(goesOn ? absences.remove(absences.size() - 1).from : now, now + CATCH_UP));
@@ -431,8 +446,13 @@ final class World implements AutoCloseable {
                 member.diskStalledAt = now;
             }
             boolean listsTheGone = member.listedSince.size() >= members.size();
-            
-            if (isApart || listsTheGone || member.isJoining() || member.isLeaving || member.clockAhead != 0 || member.diskStalledAt == now) {
+
+            if (isApart
+                    || listsTheGone
+                    || member.isJoining()
+                    || member.isLeaving
+                    || member.clockAhead != 0
+                    || member.diskStalledAt == now) {
                 restlessAt = now;
             }
         }
@@ -440,7 +460,8 @@ final class World implements AutoCloseable {
     }
 
     private boolean areAllListed(List<Instance> nodes) {
-        return nodes.stream().allMatch(one -> nodes.stream().allMatch(other -> one.equals(other) || one.hasListed(other, now())));
+        return nodes.stream()
+                .allMatch(one -> nodes.stream().allMatch(other -> one.equals(other) || one.hasListed(other, now())));
     }
 
     @Override

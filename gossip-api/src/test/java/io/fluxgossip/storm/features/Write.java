@@ -15,7 +15,6 @@ final class Write {
 
     final long at;
     final long delaysBefore;
-    
 
     /** The members that have made, shown or confirmed this write, each with the time of the first such evidence. */
     final Map<Instance, Long> holders = new LinkedHashMap<>();
@@ -31,7 +30,8 @@ final class Write {
     boolean isOnDisk;
 
     /** Null while the call has not emitted it. */
-    @Nullable Version version;
+    @Nullable
+    Version version;
 
     Write(World world, Instance writer, String key, String value) {
         this.writer = writer;
@@ -39,7 +39,6 @@ final class Write {
         this.value = value;
         this.at = world.now();
         this.delaysBefore = world.delays;
-        
     }
 
     /** "It survives as long as one node is running. A durable topic [...] survives when all nodes stop." */
