@@ -68,6 +68,10 @@ record Step(Action action, int node, int target, int amount) {
         return node == 0 ? "o1" : "n" + node;
     }
 
+    boolean isOnFirstSide(int number) {
+        return ((target >> number) & 1) == 1;
+    }
+
     /** Whether a cut drops messages without an error. */
     boolean isSilent() {
         return amount % 3 == 0;
@@ -84,7 +88,7 @@ record Step(Action action, int node, int target, int amount) {
             case HEAL -> "HEAL";
             case PARTITION ->
                 "PARTITION "
-                        + BitSet.valueOf(new long[] {target}).stream()
+                        + IntStream.range(0, Integer.SIZE).filter(this::isOnFirstSide)
                                 .mapToObj(Step::nameOf)
                                 .toList() + silence();
             case CUT_PAIR, CUT_ONE_WAY -> action + " " + nameOf(node) + " " + nameOf(target) + silence();

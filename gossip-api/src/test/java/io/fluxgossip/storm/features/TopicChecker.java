@@ -46,6 +46,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     private final Map<Instance, List<Write>> lastShown = new HashMap<>();
     private final Map<Instance, Long> openedAt = new HashMap<>();
     private final Map<Instance, Long> fullAt = new HashMap<>();
+    private final Map<Instance, Long> refusals = new HashMap<>();
     private final Set<Instance> ready = new HashSet<>();
 
     TopicChecker(World world, String name) {
@@ -132,8 +133,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     /**
-     * Returns an upper bound of the entries on a node. No method counts those of a merging topic: "Each node that writes
-     * a key has an entry of its own", and a key may have one more for the nodes that have left.
+     * Returns an upper bound of the entries on a node. No method counts those of a merging topic: "Each node that
+     * writes a key has an entry of its own", and a key may have one more for the nodes that have left.
      */
     long mostEntries(Instance instance) {
         return writes.stream()
@@ -184,8 +185,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 .toList();
     }
 
+    /** Whether the node has had room for so long that it must have requested and received what it had refused. */
     final boolean hasRoom(Instance instance) {
-        return fullAt.getOrDefault(instance, Long.MIN_VALUE) < world.now() - World.SPREAD;
+        return fullAt.getOrDefault(instance, Long.MIN_VALUE) < world.now() - 2 * World.SPREAD;
     }
 
     @Override
@@ -286,18 +288,18 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         boolean isOwnerGone =
                 !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
-                || (write.lifetime > 0 && world.now() >= write.at + write.lifetime - tolerance(write));
+                || (write.lifetime > 0 && world.now() >= write.at + write.lifetime - tolerance());
     }
 
     /** Whether the write must have expired or lost its owner on all nodes. */
     final boolean mustHaveEnded(Write write) {
         // "Each node counts the remaining time", so the time that a message is held up on its way adds to it.
-        long latest = write.at + write.lifetime + tolerance(write) + world.delays - write.delaysBefore;
+        long latest = write.at + write.lifetime + tolerance() + world.delays - write.delaysBefore;
         return (write.lifetime > 0 && world.now() > latest)
                 || (write.isOwned && !write.writer.isUp() && world.calmFor() > World.SPREAD);
     }
 
-    private long tolerance(Write write) {
+    private long tolerance() {
         // A journal is dated "by the node's clock [...]: values with a time to live have aged since".
         return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) ? world.clockJumps : 0);
     }
@@ -314,7 +316,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     public void observe() {
         topics.keySet().removeIf(instance -> !instance.isUp());
         for (Instance member : holders()) {
-            if (isFull(member)) {
+            // While both sides of a partition combine the entries of departed nodes, a key has more than the bound.
+            long refused = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS) ? member.total("runs.refused") : 0;
+            boolean hasRefused = refused > Objects.requireNonNullElse(refusals.put(member, refused), 0L);
+            if (hasRefused || isFull(member)) {
                 fullAt.put(member, world.now());
             }
             if (!world.isPaused(member)) {

@@ -188,7 +188,6 @@ final class World implements AutoCloseable {
     }
 
     void perform(Step step) {
-
         log(step.toString());
         Instance instance = latest.get(step.node());
         switch (step.action()) {
@@ -198,11 +197,7 @@ final class World implements AutoCloseable {
                 isLossy = true;
                 cluster.loss(step.amount() / 200.0);
             }
-            case PARTITION ->
-                latest.keySet()
-                        .forEach(from -> latest.keySet().stream()
-                                .filter(to -> (step.target() >> from & 1) != (step.target() >> to & 1))
-                                .forEach(to -> cut(from, to, step)));
+            case PARTITION -> partition(step);
             case CUT_ONE_WAY -> cut(step.node(), step.target(), step);
             case CUT_PAIR -> {
                 cut(step.node(), step.target(), step);
@@ -242,13 +237,7 @@ final class World implements AutoCloseable {
                 withAllTopics.add(instance.number);
                 checkers.forEach(checker -> checker.open(instance));
             }
-            case SWITCH_MODE ->
-                instance.topics.values().stream()
-                        .skip(step.target() % Math.max(1, instance.topics.size()))
-                        .limit(1)
-                        .forEach(topic -> topic.switchTo(
-                                        mode(step.amount()), step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL)
-                                .subscribe());
+            case SWITCH_MODE -> switchMode(List.copyOf(instance.topics.values()), step);
             default -> checkers.forEach(checker -> checker.perform(step, instance));
         }
     }
@@ -261,12 +250,10 @@ final class World implements AutoCloseable {
                 ? cluster.restart(name, settings)
                 : cluster.add(name, settings);
         Instance instance = new Instance(number, node, meters, now());
-
         latest.put(number, instance);
         starts++;
         restlessAt = now();
         node.members().subscribe(event -> onMember(instance, event));
-
         checkers.forEach(checker -> checker.open(instance));
     }
 
@@ -367,6 +354,23 @@ final class World implements AutoCloseable {
         }
         instance.clockAhead = ahead;
         cluster.setClock(instance.name, ofMillis(ahead));
+    }
+
+    private static void switchMode(List<ReplicatedTopic> topics, Step step) {
+        if (!topics.isEmpty()) {
+            Scope scope = step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL;
+            topics.get(step.target() % topics.size()).switchTo(mode(step.amount()), scope).subscribe();
+        }
+    }
+
+    private void partition(Step step) {
+        for (int from : latest.keySet()) {
+            for (int to : latest.keySet()) {
+                if (step.isOnFirstSide(from) != step.isOnFirstSide(to)) {
+                    cut(from, to, step);
+                }
+            }
+        }
     }
 
     private void cut(int from, int to, Step step) {
