@@ -116,7 +116,8 @@ final class IdleChecker {
                             .mapToDouble(this::exchangesPerSecond)
                             .sum()
                     * WINDOW;
-            holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * exchanges);
+            double ofMembers = world.members().stream().mapToDouble(this::exchangesPerSecond).sum() * WINDOW;
+            holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
 
             // "An idle cluster opens few connections"
@@ -133,10 +134,10 @@ final class IdleChecker {
 
     /**
      * "Several topics of one interval are compared by one hash". That hash differs between nodes that have different
-     * intervals for a topic, and then "each topic is compared on its own".
+     * intervals or other settings for a topic, and then "each topic is compared on its own".
      */
     private double exchangesPerSecond(Instance instance) {
-        boolean areIntervalsEqual = world.members().stream()
+        boolean areIntervalsEqual = !instance.isObserver() && world.members().stream()
                 .allMatch(other -> other.topics.values().stream()
                         .allMatch(topic -> topic.mode()
                                 .interval()
@@ -156,7 +157,7 @@ final class IdleChecker {
         Map<String, Long> totals = new TreeMap<>();
         for (Instance instance : world.instances()) {
             for (String meter : List.of("entries.pushed", "entries.applied", "exchanges.started", "journal.bytes")) {
-                totals.merge(meter, instance.total(meter), Long::sum);
+                totals.merge(meter, instance.isObserver() ? 0 : instance.total(meter), Long::sum);
             }
             totals.merge("messages", world.cluster.counts(instance.name).messages(), Long::sum);
             totals.merge("dials", world.cluster.counts(instance.name).dials(), Long::sum);

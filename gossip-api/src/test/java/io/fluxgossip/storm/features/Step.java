@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
-import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One action of a plan. A step that does not apply, such as a write on a node that is down, does nothing, so each

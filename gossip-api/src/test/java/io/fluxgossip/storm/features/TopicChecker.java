@@ -267,8 +267,17 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     final boolean expect(Instance instance, Write write, String kind) {
         boolean holds = topics.containsKey(instance) && accountsFor(instance, write);
-        world.check(holds, name + ": " + kind, () -> describe(instance) + ", which does not account for " + write);
+        world.check(
+                holds,
+                !holds && mayHaveEndedByClock(write) ? "lifetime ends early after a clock jump" : name + ": " + kind,
+                () -> describe(instance) + ", which does not account for " + write);
         return holds;
+    }
+
+    /** Tells one cause of a loss from the others. It is no excuse: "Each node counts the remaining time". */
+    private boolean mayHaveEndedByClock(Write write) {
+        return world.clockJumps > 0 && writes.stream().anyMatch(other -> other.key.equals(write.key)
+                && other.lifetime > 0 && world.now() < other.at + other.lifetime + World.SPREAD);
     }
 
     final String describe(Instance instance) {

@@ -5,17 +5,19 @@ import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -32,6 +34,9 @@ final class WorkChecker implements Checker {
     private final int atLeast;
     private final Map<Instance, Topics> topics = new LinkedHashMap<>();
     private final Map<Instance, Disposable> candidates = new LinkedHashMap<>();
+
+    /** "Subscribing makes an instance a candidate, as soon as its node is ready." */
+    private final Set<Instance> ready = new HashSet<>();
 
     /** All starts in their order, so that a check can ask for the reason of each. */
     private final List<Start> starts = new ArrayList<>();
@@ -117,6 +122,8 @@ final class WorkChecker implements Checker {
 
     private void becomeCandidate(Instance instance) {
         Topics own = Objects.requireNonNull(topics.get(instance));
+        ready.remove(instance);
+        instance.node.ready().subscribe(null, closed -> {}, () -> ready.add(instance));
         Mono<Void> shards = Mono.defer(() -> instance.node
                 .shards("shards")
                 .atLeast(atLeast)
@@ -140,9 +147,13 @@ final class WorkChecker implements Checker {
                                         error::toString)));
     }
 
+    private boolean beginsWithBarrier() {
+        return world.plan.choose("mirror", 2) == 0;
+    }
+
     /** Returns one of the two mirrors of the manual: of a view after a barrier, or of a table that is polled. */
     private Mono<Void> mirror(Topics own, Mono<Void> stop) {
-        if (world.plan.choose("mirror", 2) == 0) {
+        if (beginsWithBarrier()) {
             return own.rows
                     .converged(Ack.holders())
                     .next()
@@ -202,6 +213,10 @@ final class WorkChecker implements Checker {
         }
     }
 
+    private List<Instance> readyCandidates() {
+        return candidates.keySet().stream().filter(Instance::isUp).filter(ready::contains).toList();
+    }
+
     private List<Start> running() {
         return starts.stream().filter(Start::isRunning).toList();
     }
@@ -215,10 +230,22 @@ final class WorkChecker implements Checker {
         }
     }
 
+    /** A mirror "keeps this topic equal to a source". */
+    private void checkMirror(Map<String, String> rows) {
+        topics.forEach((instance, own) -> {
+            // At the barrier, "a node whose other members have all failed emits nothing until one returns or joins".
+            boolean mayWait = beginsWithBarrier() && instance.node.currentHealth().state() == Health.State.ISOLATED;
+            world.check(
+                    !instance.isUp() || mayWait || own.copy.snapshot().equals(rows),
+                    "work: mirror differs",
+                    () -> instance + " has " + own.copy.snapshot() + " instead of " + rows);
+        });
+    }
+
     /** Work that does not fail has to run within seconds after the members have found each other. */
     @Override
     public void probe() {
-        List<Instance> up = candidates.keySet().stream().filter(Instance::isUp).toList();
+        List<Instance> up = readyCandidates();
         // Async mode takes "several intervals" for each step of a handover.
         if (up.size() >= atLeast
                 && world.plan.has(Feature.SHARDS)
@@ -237,7 +264,7 @@ final class WorkChecker implements Checker {
 
     @Override
     public void settled() {
-        List<Instance> up = candidates.keySet().stream().filter(Instance::isUp).toList();
+        List<Instance> up = readyCandidates();
         // "All candidates must see the same rows", which those with a full heap may not.
         if (world.members().stream().anyMatch(Instance::isHeapFull)) {
             return;
@@ -252,14 +279,7 @@ final class WorkChecker implements Checker {
             }
             if (world.plan.has(Feature.SINGLETON)) {
                 expected.add(SINGLETON + "=");
-                // "Keeps this topic equal to a source"
-                topics.forEach((instance, own) -> world.check(
-                        !instance.isUp()
-                                || own.copy.snapshot().equals(rows)
-                                || running().stream().noneMatch(start -> start.row.equals(SINGLETON)),
-                        "work: mirror differs",
-                        () -> instance + " has " + new TreeMap<>(own.copy.snapshot()) + " instead of "
-                                + new TreeMap<>(rows)));
+                checkMirror(rows);
             }
         }
         List<String> actual = running().stream()

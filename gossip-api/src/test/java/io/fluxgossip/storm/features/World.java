@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.Address;
