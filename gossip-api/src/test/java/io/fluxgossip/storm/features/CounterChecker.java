@@ -82,10 +82,15 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
         return last;
     }
 
-    /** "Each node that writes a key has an entry of its own [...]. The entries of nodes that have left are combined". */
+    /**
+     * "The entries of nodes that have left are combined into one." That entry remembers each of them "up to 30 days if
+     * at most 256 writers of the counter depart meanwhile".
+     */
     @Override
     long entriesNeeded(Instance instance) {
-        return (long) additions.size() * (world.members().size() + 1);
+        return additions.values().stream()
+                .mapToLong(ofKey -> 2 + ofKey.stream().map(write -> write.writer).distinct().count())
+                .sum();
     }
 
     @Override

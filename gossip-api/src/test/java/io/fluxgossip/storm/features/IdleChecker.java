@@ -117,7 +117,8 @@ final class IdleChecker {
                             .sum()
                     * WINDOW;
             double ofMembers = world.members().stream().mapToDouble(this::exchangesPerSecond).sum() * WINDOW;
-            holds.put("idle: too many exchanges", grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
+            String kind = world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
+            holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
 
             // "An idle cluster opens few connections"

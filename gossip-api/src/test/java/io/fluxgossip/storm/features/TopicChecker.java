@@ -368,7 +368,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             world.check(!mustHaveEnded(lastRenewal(write)), name + ": value outlives its end", message);
             // "Without a store, the state is gone when the last instance stops." An observer is no instance.
             world.check(
-                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer refills the members", message);
+                    plan.has(Feature.DURABLE) || write.at >= world.extinctAt, "observer: refills the members", message);
         }
     }
 
@@ -412,7 +412,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             if (other.isObserver() ? withRoom.size() == holders().size() : withRoom.contains(other)) {
                 world.check(
                         topic.snapshot().equals(topic(first).snapshot()),
-                        other.isObserver() ? "observer differs" : name + ": members differ",
+                        other.isObserver() ? "observer: differs" : name + ": members differ",
                         () -> name + ": " + describe(first) + ", but " + describe(other));
             }
         });

@@ -302,7 +302,7 @@ final class World implements AutoCloseable {
             }
         }
         // "Members neither list it nor count it"
-        check(!id.name().equals(Step.nameOf(0)), "observer is listed", () -> instance + " reports " + event);
+        check(!id.name().equals(Step.nameOf(0)), "observer: is listed", () -> instance + " reports " + event);
     }
 
     private void leave(Instance instance, boolean reportsFailure) {
