@@ -98,9 +98,15 @@ final class ConfirmationChecker implements Checker {
     private void await(TopicChecker<?> topic, Write write, Version version, Instance caller) {
         // It emits "when this node holds that write or a newer one", which it never will if the write is lost, finds no
         // room, or has ended and been forgotten during an absence.
-        Wait wait = new Wait(caller, "await", write, () -> topic.shown(caller).contains(write)
-                || (write.survives() && topic.hasRoom(caller)
-                        && !(topic.mayHaveEnded(caller, write) && topic.mayBeForgotten(write, world.plan.retention()))));
+        Wait wait = new Wait(
+                caller,
+                "await",
+                write,
+                () -> topic.shown(caller).contains(write)
+                        || (write.survives()
+                                && topic.hasRoom(caller)
+                                && !(topic.mayHaveEnded(caller, write)
+                                        && topic.mayBeForgotten(write, world.plan.retention()))));
         waits.add(wait);
         topic.topic(caller)
                 .await(version)

@@ -89,7 +89,8 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
     @Override
     long entriesNeeded(Instance instance) {
         return additions.values().stream()
-                .mapToLong(ofKey -> 2 + ofKey.stream().map(write -> write.writer).distinct().count())
+                .mapToLong(ofKey ->
+                        2 + ofKey.stream().map(write -> write.writer).distinct().count())
                 .sum();
     }
 

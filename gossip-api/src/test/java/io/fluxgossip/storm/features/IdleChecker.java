@@ -116,8 +116,12 @@ final class IdleChecker {
                             .mapToDouble(this::exchangesPerSecond)
                             .sum()
                     * WINDOW;
-            double ofMembers = world.members().stream().mapToDouble(this::exchangesPerSecond).sum() * WINDOW;
-            String kind = world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
+            double ofMembers = world.members().stream()
+                            .mapToDouble(this::exchangesPerSecond)
+                            .sum()
+                    * WINDOW;
+            String kind =
+                    world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
             holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
 
@@ -138,14 +142,15 @@ final class IdleChecker {
      * intervals or other settings for a topic, and then "each topic is compared on its own".
      */
     private double exchangesPerSecond(Instance instance) {
-        boolean areIntervalsEqual = !instance.isObserver() && world.members().stream()
-                .allMatch(other -> other.topics.values().stream()
-                        .allMatch(topic -> topic.mode()
-                                .interval()
-                                .equals(instance.topics
-                                        .getOrDefault(topic.name(), topic)
-                                        .mode()
-                                        .interval())));
+        boolean areIntervalsEqual = !instance.isObserver()
+                && world.members().stream()
+                        .allMatch(other -> other.topics.values().stream()
+                                .allMatch(topic -> topic.mode()
+                                        .interval()
+                                        .equals(instance.topics
+                                                .getOrDefault(topic.name(), topic)
+                                                .mode()
+                                                .interval())));
         Stream<Duration> intervals = Stream.concat(
                 Collections.nCopies(HIDDEN_TOPICS, Mode.DEFAULT_INTERVAL).stream(),
                 instance.topics.values().stream().map(topic -> topic.mode().interval()));

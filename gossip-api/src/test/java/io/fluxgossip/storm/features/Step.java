@@ -88,7 +88,8 @@ record Step(Action action, int node, int target, int amount) {
             case HEAL -> "HEAL";
             case PARTITION ->
                 "PARTITION "
-                        + IntStream.range(0, Integer.SIZE).filter(this::isOnFirstSide)
+                        + IntStream.range(0, Integer.SIZE)
+                                .filter(this::isOnFirstSide)
                                 .mapToObj(Step::nameOf)
                                 .toList() + silence();
             case CUT_PAIR, CUT_ONE_WAY -> action + " " + nameOf(node) + " " + nameOf(target) + silence();

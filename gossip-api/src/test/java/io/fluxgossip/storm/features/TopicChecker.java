@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /**
@@ -219,7 +220,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         before.forEach((member, held) -> {
             // "A topic that is equally full on both blocks no start"
             boolean counts = member.isUp() && !member.isLeaving && instance.hasListed(member, world.now());
-            if (counts && !(isFull(instance) && isFull(member))) {
+            if (counts && Stream.of(instance, member).anyMatch(one -> hasRoom(one) && !isFull(one))) {
                 held.forEach(write -> expect(instance, write, "ready without a write"));
             }
         });
@@ -276,8 +277,11 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Tells one cause of a loss from the others. It is no excuse: "Each node counts the remaining time". */
     private boolean mayHaveEndedByClock(Write write) {
-        return world.clockJumps > 0 && writes.stream().anyMatch(other -> other.key.equals(write.key)
-                && other.lifetime > 0 && world.now() < other.at + other.lifetime + World.SPREAD);
+        return world.clockJumps > 0
+                && writes.stream()
+                        .anyMatch(other -> other.key.equals(write.key)
+                                && other.lifetime > 0
+                                && world.now() < other.at + other.lifetime + World.SPREAD);
     }
 
     final String describe(Instance instance) {
@@ -353,6 +357,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private void observe(Instance member) {
         Map<String, ?> values = topic(member).snapshot();
+        if (!hasRoom(member)) {
+            // While the owner is gone, its values "take no room from other values", so they may not fit afterwards.
+            writes.stream()
+                    .filter(write -> write.isOwned && mayHaveEnded(member, write))
+                    .forEach(write -> write.holders.remove(member));
+        }
         if (!values.equals(lastSeen.put(member, values))) {
             world.log("  " + name + ": " + describe(member));
             lastShown.put(member, shown(member));

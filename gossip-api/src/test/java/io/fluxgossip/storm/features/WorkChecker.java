@@ -195,7 +195,7 @@ final class WorkChecker implements Checker {
         world.log("  work starts: " + start);
         // "The work of a row runs on one instance at a time, unless a running instance is taken for failed."
         // "Both sides of a network partition run the work."
-        boolean isSplit = world.splitAt > world.now() - World.SPREAD;
+        boolean isSplit = world.wasSplitLately();
         for (Start other : running()) {
             world.check(
                     !other.row.equals(start.row) || (isSplit && !other.instance.equals(start.instance)),
@@ -214,7 +214,10 @@ final class WorkChecker implements Checker {
     }
 
     private List<Instance> readyCandidates() {
-        return candidates.keySet().stream().filter(Instance::isUp).filter(ready::contains).toList();
+        return candidates.keySet().stream()
+                .filter(Instance::isUp)
+                .filter(ready::contains)
+                .toList();
     }
 
     private List<Start> running() {
@@ -234,7 +237,8 @@ final class WorkChecker implements Checker {
     private void checkMirror(Map<String, String> rows) {
         topics.forEach((instance, own) -> {
             // At the barrier, "a node whose other members have all failed emits nothing until one returns or joins".
-            boolean mayWait = beginsWithBarrier() && instance.node.currentHealth().state() == Health.State.ISOLATED;
+            boolean mayWait =
+                    beginsWithBarrier() && instance.node.currentHealth().state() == Health.State.ISOLATED;
             world.check(
                     !instance.isUp() || mayWait || own.copy.snapshot().equals(rows),
                     "work: mirror differs",

@@ -58,9 +58,6 @@ final class World implements AutoCloseable {
     /** The last time at which a cut, loss or a pause was in effect. */
     long disturbedAt = NEVER;
 
-    /** The last time at which a running member was taken for failed, or was unknown to another because of a fault. */
-    long splitAt = NEVER;
-
     /** The last time at which no member was up. */
     long extinctAt = NEVER;
 
@@ -84,6 +81,7 @@ final class World implements AutoCloseable {
     private final List<Absence> absences = new ArrayList<>();
     private boolean isLossy;
     private long cutAt = NEVER;
+    private long splitAt = NEVER;
     private long restlessAt;
     private long largestClockError;
 
@@ -135,6 +133,17 @@ final class World implements AutoCloseable {
     long calmFor() {
         // "How far the timestamp of an entry may be ahead of the clock of this node before it is refused"
         return now() - restlessAt - largestClockError;
+    }
+
+    /** Whether a running member has lately been taken for failed, or been unknown to another because of a fault. */
+    boolean wasSplitLately() {
+        return splitAt > now() - SPREAD || isSplit();
+    }
+
+    private boolean isSplit() {
+        List<Instance> joined =
+                members().stream().filter(member -> !member.isJoining()).toList();
+        return Math.max(cutAt, splitAt) >= now() - TICK && !areAllListed(joined);
     }
 
     /** Whether members were apart for longer than this, in an absence that has not ended before that time. */
@@ -360,7 +369,9 @@ final class World implements AutoCloseable {
     private static void switchMode(List<ReplicatedTopic> topics, Step step) {
         if (!topics.isEmpty()) {
             Scope scope = step.amount() < 40 ? Scope.CLUSTER : Scope.LOCAL;
-            topics.get(step.target() % topics.size()).switchTo(mode(step.amount()), scope).subscribe();
+            topics.get(step.target() % topics.size())
+                    .switchTo(mode(step.amount()), scope)
+                    .subscribe();
         }
     }
 
@@ -433,11 +444,7 @@ final class World implements AutoCloseable {
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
 
         cutAt = !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused) ? now : cutAt;
-        List<Instance> joined =
-                members.stream().filter(member -> !member.isJoining()).toList();
-        if (Math.max(cutAt, splitAt) >= now - TICK && !areAllListed(joined)) {
-            splitAt = now;
-        }
+        splitAt = isSplit() ? now : splitAt;
         disturbedAt = isDisturbed ? now : disturbedAt;
         extinctAt = members.isEmpty() ? now : extinctAt;
         boolean isApart =
