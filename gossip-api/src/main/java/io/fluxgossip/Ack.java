@@ -2,7 +2,8 @@ package io.fluxgossip;
 
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
-import java.util.function.IntUnaryOperator;
+import io.fluxgossip.protocol.receipt.Quorum;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,19 +17,15 @@ public final class Ack {
         Access.register(Ack.class, ack -> ack.parts);
     }
 
-    @SuppressWarnings("UnnecessaryLambda") // one instance, which equals compares
-    private static final Predicate<Member> ANY = any -> true;
-
-    private static final Ack MAJORITY = new Ack(ANY, all -> all / 2 + 1, true, false, "a majority");
-    private static final Ack ALL = new Ack(ANY, all -> all, true, false, "all members");
-    private static final Ack HOLDERS = new Ack(ANY, all -> all, true, true, "all members that have the topic open");
+    private static final Ack MAJORITY = new Ack(null, Quorum.MAJORITY, "a majority");
+    private static final Ack ALL = new Ack(null, Quorum.ALL, "all members");
+    private static final Ack HOLDERS = new Ack(null, Quorum.HOLDERS, "all members that have the topic open");
 
     private final AckParts parts;
     private final String text;
 
-    private Ack(
-            Predicate<Member> counts, IntUnaryOperator needed, boolean countsSelf, boolean holdersOnly, String text) {
-        this.parts = new AckParts(counts, needed, countsSelf, holdersOnly, NotHeldException::new);
+    private Ack(@Nullable Predicate<Member> selection, Quorum quorum, String text) {
+        this.parts = new AckParts(selection, quorum, NotHeldException::new);
         this.text = text;
     }
 
@@ -42,7 +39,7 @@ public final class Ack {
         if (members < 1) {
             throw new IllegalArgumentException("the number of members must be at least 1, was " + members);
         }
-        return new Ack(ANY, all -> members, true, false, members + " members");
+        return new Ack(null, Quorum.of(members), members + " members");
     }
 
     /**
@@ -71,7 +68,24 @@ public final class Ack {
 
     /** Requires all other members that match, for example those whose tag names another zone. */
     public static Ack members(Predicate<Member> wanted) {
-        return new Ack(wanted, all -> all, false, false, "all members asked for");
+        return new Ack(Objects.requireNonNull(wanted, "wanted"), Quorum.SELECTED, "all members asked for");
+    }
+
+    /**
+     * Accepts that a write may exist only on this node, which may be the one that is cut off, in exchange for going on
+     * alone. The result is also met when all other members have failed or left, but not while this node is joining. Use
+     * it for services of two instances, where one crash would otherwise fail all acknowledged writes.
+     *
+     * @since 0.1.0
+     */
+    public Ack orAlone() {
+        Quorum quorum = parts.quorum();
+        return quorum.orAlone()
+                ? this
+                : new Ack(
+                        parts.selection(),
+                        new Quorum(quorum.needed(), quorum.countsSelf(), quorum.holdersOnly(), true),
+                        text + ", or this node alone");
     }
 
     @Override
@@ -84,7 +98,7 @@ public final class Ack {
     public boolean equals(@Nullable Object other) {
         return other instanceof Ack ack
                 && text.equals(ack.text)
-                && parts.counts().equals(ack.parts.counts());
+                && Objects.equals(parts.selection(), ack.parts.selection());
     }
 
     @Override

@@ -7,11 +7,15 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.fluxgossip.protocol.receipt.Goal;
+import io.fluxgossip.protocol.receipt.Quorum;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -120,14 +124,14 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages("io.fluxgossip.protocol..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.fluxgossip.protocol.sketch",
-                    "io.fluxgossip.protocol.membership",
-                    "io.fluxgossip.protocol.link",
-                    "io.fluxgossip.protocol.broadcast",
-                    "io.fluxgossip.protocol.receipt",
-                    "io.fluxgossip.protocol.exchange");
+            .dependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "io.fluxgossip.protocol.sketch",
+                            "io.fluxgossip.protocol.membership",
+                            "io.fluxgossip.protocol.link",
+                            "io.fluxgossip.protocol.broadcast",
+                            "io.fluxgossip.protocol.receipt",
+                            "io.fluxgossip.protocol.exchange")
+                    .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Goal.class, Quorum.class))));
 
     @ArchTest
     static final ArchRule simulationDependsOnlyOnModelAndProtocol = noClasses()

@@ -9,18 +9,15 @@ import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.health.ClockWatch;
 import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.health.OwnCertificate;
-import io.fluxgossip.node.join.Handover;
+import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.Joining;
-import io.fluxgossip.node.join.Readiness;
 import io.fluxgossip.node.join.SeedSearch;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.topic.Acknowledgements;
-import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Capabilities;
@@ -29,7 +26,6 @@ import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -55,9 +51,9 @@ public final class Engine implements Transport.Host {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Time that peers have to receive the message that this node leaves. */
-    private static final Duration LEAVE_ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(1);
+    private static final long LEAVE_ANNOUNCEMENT_MILLIS = 1_000;
 
-    private static final Duration OBSERVER_ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(100);
+    private static final long OBSERVER_ANNOUNCEMENT_MILLIS = 100;
 
     private final NodeSettings settings;
     private final GossipCore core;
@@ -66,12 +62,11 @@ public final class Engine implements Transport.Host {
     private final Members members;
     private final Connections connections;
     private final Pipeline pipeline;
-    private final Acknowledgements acknowledgements;
-    private final AwaitedVersions awaitedVersions;
-    private final Handover handover;
+    private final Waits waits;
+    private final Handovers handovers;
     private final SeedSearch seedSearch;
     private final Joining joining;
-    private final Readiness readiness;
+
     private final DurableTopics durableTopics;
     private final LocalTopics topics;
     private final HealthMonitor healthMonitor;
@@ -102,45 +97,17 @@ public final class Engine implements Transport.Host {
         this.certificate = new OwnCertificate(loop, healthMonitor);
         this.meters.register(certificate);
         this.connections = new Connections(loop, core, members);
-        Inquiries inquiries = new Inquiries(loop, core);
-        this.handover = new Handover(loop, core, connections, members, joining, inquiries);
+        this.waits = new Waits(loop, core);
+        this.handovers = new Handovers(loop, waits, joining);
         this.durableTopics = new DurableTopics(loop, core, healthMonitor, meters, contents);
-        this.readiness = new Readiness(
-                loop,
-                core,
-                connections,
-                members,
-                joining,
-                inquiries,
-                settings.config().maxLinks());
-        this.pipeline =
-                new Pipeline(loop, core, connections, meters, settings.telemetry(), readiness, this::listTopics);
-        this.acknowledgements = new Acknowledgements(loop, core, connections, inquiries);
-        this.awaitedVersions = new AwaitedVersions(loop, core);
+
+        this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), this::listTopics);
+
         TopicFactory topicFactory = new TopicFactory(
-                loop,
-                core,
-                pipeline,
-                meters,
-                settings,
-                members,
-                joining,
-                acknowledgements,
-                awaitedVersions,
-                inquiries,
-                new ViewEngine(loop));
+                loop, core, pipeline, meters, settings, members, joining, waits, connections, new ViewEngine(loop));
         this.topics = new LocalTopics(
-                loop,
-                core,
-                pipeline,
-                meters,
-                settings,
-                topicFactory,
-                readiness,
-                handover,
-                healthMonitor::current,
-                durableTopics);
-        pipeline.begin(new ReportDispatcher(core.self(), topics, members, acknowledgements, inquiries, meters));
+                loop, core, pipeline, meters, settings, topicFactory, waits, handovers, healthMonitor, durableTopics);
+        pipeline.begin(new ReportDispatcher(core.self(), topics, members, waits, meters));
     }
 
     private TopicList listTopics(NodeId peer, String after) {
@@ -160,7 +127,7 @@ public final class Engine implements Transport.Host {
         if (loop.pollStatusCheck() || healthMonitor.hasHeapStateChanged()) {
             checkStatus();
         }
-        awaitedVersions.completeReached();
+
         durableTopics.flushChanged();
     }
 
@@ -170,7 +137,7 @@ public final class Engine implements Transport.Host {
                 .pollOwnAddressChange()
                 .ifPresent(own -> loop.submitInput(now -> core.setAddress(now, advertisedAddress(own))));
         joining.check(loop.now());
-        healthMonitor.setIncompleteTopics(readiness.describeIncompleteTopics());
+
         healthMonitor.check(loop.now(), core.localHealth(), clockWatch.isWrong(), core.namesake());
         durableTopics.flushAll();
     }
@@ -307,33 +274,35 @@ public final class Engine implements Transport.Host {
     Mono<String> handOver(@Nullable Duration timeout) {
         return Mono.defer(() -> {
             loop.submit(() -> healthMonitor.onLeaving(loop.now()));
-            return handover.handOverAllTopics(timeout);
+            loop.submitInput(core::handOver);
+            return handovers.ofAllTopics(timeout);
         });
     }
 
     /**
-     * Informs the peers that this node has left. Waits up to a second for the answers of members, and for observers
-     * only as long as sending takes. Never fails.
+     * Informs the peers that this node has left, including those that it is dialling: they may have received its hello.
+     * Waits up to a second for the answers of members, and for observers only as long as sending takes. Never fails.
      */
-    Mono<Void> announceLeave() {
+    Mono<Void> announceLeave(long maxMillis) {
+        Flux<Session> connected = connections.currentSessions().flatMapIterable(Function.identity());
         return loop.internalCall(() -> {
                     loop.perform(core.leave(loop.now()));
-                    return Mono.when(
-                            exchangeMembers(connections.sessionsOfJoinedMembers()),
-                            exchangeMembers(connections.sessionsOfObservers())
-                                    .timeout(OBSERVER_ANNOUNCEMENT_TIMEOUT, Mono.empty(), loop.timers()));
+                    return true;
                 })
-                .flatMap(Function.identity())
-                .timeout(LEAVE_ANNOUNCEMENT_TIMEOUT, loop.timers())
-                .onErrorResume(lateOrClosed -> Mono.empty());
+                .thenMany(Flux.concat(connected, connections.finishDials().thenMany(connected)))
+                .distinct()
+                .flatMap(this::exchangeMembers, Integer.MAX_VALUE)
+                .then()
+                .or(waits.pause(Math.min(maxMillis, LEAVE_ANNOUNCEMENT_MILLIS)))
+                .onErrorComplete();
     }
 
-    private Mono<Void> exchangeMembers(List<Session> sessions) {
-        return Flux.fromIterable(sessions)
-                .flatMap(session -> loop.internalCall(() -> core.memberExchange(loop.now(), session.peer()))
-                        .flatMap(session.connection()::exchange)
-                        .onErrorResume(peerFailure -> Mono.empty()))
-                .then();
+    private Mono<Void> exchangeMembers(Session session) {
+        return loop.internalCall(() -> core.memberExchange(loop.now(), session.peer()))
+                .flatMap(session.connection()::exchange)
+                .then()
+                .or(members.isObserver(session.peer()) ? waits.pause(OBSERVER_ANNOUNCEMENT_MILLIS) : Mono.never())
+                .onErrorComplete();
     }
 
     Mono<Boolean> setTags(Map<String, String> tags) {
@@ -366,10 +335,8 @@ public final class Engine implements Transport.Host {
     public void close() {
         loop.close(() -> {
             connections.closeAll("node " + id() + " is closing");
-            awaitedVersions.close();
-            acknowledgements.close();
             topics.close();
-            handover.close();
+            waits.close();
             joining.close();
             members.close();
             completeStreams();

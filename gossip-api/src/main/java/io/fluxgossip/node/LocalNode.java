@@ -23,6 +23,7 @@ import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.node.event.EventLog;
 import io.fluxgossip.node.event.LocalEvents;
 import io.fluxgossip.node.journal.OpenedJournal;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.shard.Candidates;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -65,7 +65,7 @@ final class LocalNode implements GossipNode, SharedTopics {
     private final Disposable seedSearch;
     private final Candidates candidates;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final Sinks.One<Void> closed = Sinks.one();
+    private final OneTimeSignal closed = new OneTimeSignal();
 
     /** Whether a handover has confirmed that other members hold all entries of this node. */
     private volatile boolean handedOver;
@@ -224,14 +224,14 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Mono<Void> leave() {
-        return leaveAndReportMissing(null).then().onErrorComplete();
+        return Mono.defer(() -> leaveAndReportMissing(null)).then().onErrorComplete();
     }
 
     @Override
     public Mono<Void> leave(Duration timeout) {
         Duration boundedTimeout = Durations.bounded(timeout);
         Duration handoverTimeout = boundedTimeout.minus(boundedTimeout.dividedBy(CLOSING_TIME_DIVISOR));
-        return leaveAndReportMissing(handoverTimeout)
+        return Mono.defer(() -> leaveAndReportMissing(handoverTimeout))
                 .flatMap(missing -> Mono.<Void>error(new NotHandedOverException(id(), missing)))
                 .timeout(
                         boundedTimeout,
@@ -247,24 +247,31 @@ final class LocalNode implements GossipNode, SharedTopics {
      * @param handoverTimeout null for the default limits; work has half of it to stop
      */
     private Mono<String> leaveAndReportMissing(@Nullable Duration handoverTimeout) {
-        Mono<String> handover = Mono.defer(() -> {
-            long startMillis = engine.loop().now();
-            return candidates
-                    .handOver(handoverTimeout == null ? null : handoverTimeout.dividedBy(2))
-                    .then(Mono.defer(() -> engine.handOver(
-                            handoverTimeout == null
-                                    ? null
-                                    : handoverTimeout.minusMillis(engine.loop().now() - startMillis))));
-        });
-        return handover.singleOptional()
+        long startMillis = engine.loop().now();
+        return candidates
+                .handOver(handoverTimeout == null ? null : handoverTimeout.dividedBy(2))
+                .then(Mono.defer(() -> engine.handOver(
+                        handoverTimeout == null
+                                ? null
+                                : handoverTimeout.minusMillis(engine.loop().now() - startMillis))))
+                .singleOptional()
                 .map(this::recordHandoverResult)
-                .flatMap(missing -> engine.announceLeave()
+                .flatMap(missing -> engine.announceLeave(
+                                handoverTimeout == null
+                                        ? Long.MAX_VALUE
+                                        : announcementMillis(handoverTimeout, startMillis))
                         .then(Mono.defer(() -> {
                             dispose();
                             return onDispose();
                         }))
                         .then(Mono.justOrEmpty(missing)))
                 .doOnCancel(this::dispose);
+    }
+
+    /** Returns the time that the handover has left over, and about half of the reserve. */
+    private long announcementMillis(Duration handoverTimeout, long startMillis) {
+        long limitMillis = handoverTimeout.toMillis();
+        return Math.max(0, startMillis + limitMillis - engine.loop().now()) + limitMillis / CLOSING_TIME_DIVISOR / 2;
     }
 
     /**
@@ -290,14 +297,14 @@ final class LocalNode implements GossipNode, SharedTopics {
             candidates.close();
             engine.close();
             Mono.when(listener.close().onErrorComplete(), engine.closeJournal())
-                    .subscribe(null, null, () -> closed.tryEmitEmpty().orThrow());
+                    .subscribe(null, null, closed::complete);
         }
     }
 
     @Override
     public void close() {
         dispose();
-        if (!engine.loop().awaitIfMayBlock(onDispose(), MAX_CLOSING_TIME.toMillis())) {
+        if (!engine.loop().awaitIfMayBlock(closed.asMono(), MAX_CLOSING_TIME.toMillis())) {
             LOG.warn("{} is still closing after {}: its journal or port may still be in use", id(), MAX_CLOSING_TIME);
         }
     }
@@ -309,7 +316,8 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Mono<Void> onDispose() {
-        return closed.asMono();
+        return Mono.defer(() ->
+                closed.hasHappened() ? Mono.empty() : engine.loop().delivery().separately(closed.asMono()));
     }
 
     @Override

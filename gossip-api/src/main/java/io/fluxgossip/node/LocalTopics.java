@@ -1,7 +1,6 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
@@ -13,11 +12,12 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.TopicInfo;
-import io.fluxgossip.node.join.Handover;
-import io.fluxgossip.node.join.Readiness;
+import io.fluxgossip.node.health.HealthMonitor;
+import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.LocalTopic;
@@ -35,7 +35,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -56,9 +55,9 @@ public final class LocalTopics {
     private final Pipeline pipeline;
     private final Meters meters;
     private final NodeSettings settings;
-    private final Readiness readiness;
-    private final Handover handover;
-    private final Supplier<Health> health;
+    private final Waits waits;
+    private final Handovers handovers;
+    private final HealthMonitor health;
     private final Map<String, LocalTopic<?, ?>> topics = new ConcurrentHashMap<>();
 
     /** The specs of the topics that only {@link #openReplaceably} has opened. */
@@ -74,17 +73,17 @@ public final class LocalTopics {
             Meters meters,
             NodeSettings settings,
             TopicFactory factory,
-            Readiness readiness,
-            Handover handover,
-            Supplier<Health> health,
+            Waits waits,
+            Handovers handovers,
+            HealthMonitor health,
             DurableTopics durableTopics) {
         this.loop = loop;
         this.core = core;
         this.pipeline = pipeline;
         this.meters = meters;
         this.settings = settings;
-        this.readiness = readiness;
-        this.handover = handover;
+        this.waits = waits;
+        this.handovers = handovers;
         this.health = health;
         this.factory = factory;
         this.durableTopics = durableTopics;
@@ -199,7 +198,7 @@ public final class LocalTopics {
 
     private <K, V> LocalTopic<K, V> create(TopicSpec<K, V> spec) {
         JournalContent content = durableTopics.contentOf(spec.config());
-        ReadyGate gate = new ReadyGate(loop, spec.name(), health, () -> readiness.onTopicAwaited(spec.name()));
+        ReadyGate gate = new ReadyGate(loop, core, spec.name(), health::current);
         return factory.create(spec, content, gate, durableTopics.journalBarrier(spec.config()), leave(spec.name()));
     }
 
@@ -236,7 +235,7 @@ public final class LocalTopics {
             }
             topic.onOpened(core.mode(topic.name()), core.duplicateShare(topic.name()));
             meters.register(topic);
-            readiness.onTopicOpened(topic.spec().config(), topic.replica(), topic::markReady);
+            topic.readyGate().start(waits, limits -> health.setExceededLimits(topic.name(), limits), topic::onReady);
         }
     }
 
@@ -262,7 +261,8 @@ public final class LocalTopics {
      * stopped accepting calls when this is subscribed to.
      */
     private Mono<Void> leave(String topic) {
-        return handover.handOverTopic(topic)
+        return handovers
+                .ofTopic(topic)
                 .doOnNext(missing -> LOG.warn(
                         "{}: topic '{}' is closed before all members hold its entries: {}",
                         loop.id().name(),
@@ -284,7 +284,7 @@ public final class LocalTopics {
             loop.perform(core.close(loop.now(), name));
             pipeline.removeUpdateListener(name);
             durableTopics.afterClose(name, topic.replica().writer());
-            readiness.onTopicClosed(name);
+            health.setExceededLimits(name, List.of());
             topic.replica().releaseBudget();
             meters.unregister(topic);
             topics.remove(name);

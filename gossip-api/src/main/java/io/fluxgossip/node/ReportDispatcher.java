@@ -1,11 +1,9 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Member;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.node.topic.Acknowledgements;
+import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
 import reactor.util.Logger;
@@ -22,22 +20,14 @@ final class ReportDispatcher implements Effect.Listener {
     private final NodeId self;
     private final LocalTopics topics;
     private final Members members;
-    private final Acknowledgements acknowledgements;
-    private final Inquiries inquiries;
+    private final Waits waits;
     private final Meters meters;
 
-    ReportDispatcher(
-            NodeId self,
-            LocalTopics topics,
-            Members members,
-            Acknowledgements acknowledgements,
-            Inquiries inquiries,
-            Meters meters) {
+    ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters) {
         this.self = self;
         this.topics = topics;
         this.members = members;
-        this.acknowledgements = acknowledgements;
-        this.inquiries = inquiries;
+        this.waits = waits;
         this.meters = meters;
     }
 
@@ -49,9 +39,7 @@ final class ReportDispatcher implements Effect.Listener {
 
     @Override
     public void memberChanged(Effect.MemberChanged changed) {
-        Member member = members.update(changed.now());
-        acknowledgements.onMemberChanged(member);
-        inquiries.onMemberChanged(member);
+        members.update(changed.now());
     }
 
     /** Passes on how many members hold the same state of a topic as this node. */
@@ -87,26 +75,14 @@ final class ReportDispatcher implements Effect.Listener {
         }
     }
 
-    /** Passes on a member's answer to whether it holds a certain write. */
     @Override
-    public void received(Effect.Received received) {
-        acknowledgements.onReceipt(received);
+    public void progress(Effect.Progress progress) {
+        waits.onProgress(progress);
     }
 
     /** Counts and logs that the core has refused something that a peer sent. */
     @Override
     public void refused(Effect.Refused refused) {
         meters.refused(refused.reason());
-    }
-
-    /** Passes on the result of comparing a topic's whole state with that of a member. */
-    @Override
-    public void inquired(Effect.Inquired inquired) {
-        inquiries.onResult(inquired);
-    }
-
-    @Override
-    public void asked(Effect.Asked asked) {
-        topics.ifOpen(asked.request().topic(), topic -> topic.onAsked(asked));
     }
 }

@@ -2,24 +2,20 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
-import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.access.SpecParts;
+import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.member.Inquiries;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.topic.Acknowledgements;
 import io.fluxgossip.node.topic.AgreementFeed;
-import io.fluxgossip.node.topic.AwaitedVersions;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.PropagationTimers;
-import io.fluxgossip.node.topic.Quorums;
-import io.fluxgossip.node.topic.SharedInquiries;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
@@ -42,9 +38,8 @@ final class TopicFactory {
     private final NodeSettings settings;
     private final Members members;
     private final Joining joining;
-    private final Acknowledgements acknowledgements;
-    private final AwaitedVersions awaitedVersions;
-    private final Inquiries inquiries;
+    private final Waits waits;
+    private final Connections connections;
     private final ViewEngine viewEngine;
 
     TopicFactory(
@@ -55,9 +50,8 @@ final class TopicFactory {
             NodeSettings settings,
             Members members,
             Joining joining,
-            Acknowledgements acknowledgements,
-            AwaitedVersions awaitedVersions,
-            Inquiries inquiries,
+            Waits waits,
+            Connections connections,
             ViewEngine viewEngine) {
         this.loop = loop;
         this.core = core;
@@ -66,9 +60,8 @@ final class TopicFactory {
         this.settings = settings;
         this.members = members;
         this.joining = joining;
-        this.acknowledgements = acknowledgements;
-        this.awaitedVersions = awaitedVersions;
-        this.inquiries = inquiries;
+        this.waits = waits;
+        this.connections = connections;
         this.viewEngine = viewEngine;
     }
 
@@ -87,31 +80,19 @@ final class TopicFactory {
             ReadyGate gate,
             @Nullable Supplier<Mono<Void>> journalBarrier,
             Mono<Void> leave) {
-        long openedAtMillis = loop.now();
+
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
         Pipeline.Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
-        SharedInquiries shared = new SharedInquiries(
-                loop,
-                core,
-                inquiries,
-                members,
-                spec.name(),
-                replica,
-                settings.config().maxLinks());
-        Quorums quorums = new Quorums(loop, inquiries, shared, members, joining, spec.name());
-        WriteReceipts receipts =
-                new WriteReceipts(loop, acknowledgements, members, joining, awaitedVersions, quorums, spec.name());
-        Mono<Void> ready = inlet.observe("gossip.ready", gate.whenOpen())
-                .doOnSuccess(opened -> logReady(spec.name(), replica, openedAtMillis));
+        WriteReceipts receipts = new WriteReceipts(loop, core, waits, members, joining, connections, spec.name());
         return new LocalTopic<>(
                 loop,
                 core,
                 members,
                 inlet,
-                new LocalTopic.Lifecycle(content, gate, ready, leave),
+                new LocalTopic.Lifecycle(content, gate, leave),
                 receipts,
-                new AgreementFeed(loop, core, inlet, spec.name(), joining, quorums),
+                new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()),
                 viewEngine,
                 spec,
                 replica,
@@ -123,14 +104,5 @@ final class TopicFactory {
         return Access.parts(spec, SpecParts.class).isOfEvents()
                 ? Replica.ofEvents(spec.config(), loop.id())
                 : Replica.empty(spec.config(), loop.id());
-    }
-
-    private void logReady(String topic, Replica replica, long openedAtMillis) {
-        ProgressLog.info(
-                "{}: topic '{}' is ready: {} keys, {} ms after it was opened",
-                loop.id().name(),
-                topic,
-                replica.size(),
-                loop.now() - openedAtMillis);
     }
 }

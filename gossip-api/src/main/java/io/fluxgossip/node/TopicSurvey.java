@@ -45,7 +45,7 @@ final class TopicSurvey {
 
     /** Waits until all members are known, or for a short time after joining if some cannot be reached. */
     Flux<MemberTopics> run() {
-        return joining.whenEnoughMembersKnown((known, unknown) -> known > 0 || unknown == 0)
+        return joining.whenJoined()
                 .then(joining.whenAllMembersKnown().timeout(ANSWER_TIMEOUT, Mono.empty(), loop.timers()))
                 .thenMany(Flux.defer(() -> Flux.fromIterable(members.present())))
                 .flatMapSequential(this::ask, CONCURRENT_MEMBERS)

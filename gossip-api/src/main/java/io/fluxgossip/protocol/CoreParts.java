@@ -26,11 +26,7 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
-import io.fluxgossip.protocol.receipt.ReceiptDispatcher;
-import io.fluxgossip.protocol.receipt.ReceiptRequester;
-import io.fluxgossip.protocol.receipt.ReceiptResponder;
-import io.fluxgossip.protocol.receipt.ReceiptRouter;
-import io.fluxgossip.protocol.receipt.StateInquiries;
+import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.receipt.WriteTransfer;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -61,9 +57,7 @@ final class CoreParts {
     final Outbox outbox;
     final Membership membership;
     final PeerSyncs syncs;
-    final ReceiptRequester receipts;
-    final StateInquiries inquiries;
-    final ReceiptDispatcher receiptExchange;
+    final Confirmations confirmations;
     final PushTargets pushTargets;
     final PushScheduler pushScheduler;
     final Rounds rounds;
@@ -88,17 +82,14 @@ final class CoreParts {
         DivergenceRepairs repairs = new DivergenceRepairs(context);
 
         // Which members hold a write
-        ReceiptRouter routes = new ReceiptRouter(context, peers, nodes, links, outbox);
         WriteTransfer transfer = new LackingWrites(context, peers, syncs, repairs, outbox);
-        receipts = new ReceiptRequester(context, topics, outbox, routes);
-        inquiries = new StateInquiries(context, peers, nodes, links, routes, transfer, roundTrips);
-        receiptExchange = new ReceiptDispatcher(
-                receipts, inquiries, new ReceiptResponder(context, topics, links, outbox), routes);
+        confirmations =
+                new Confirmations(context, topics, membership.roster(), nodes, links, outbox, transfer, roundTrips);
         agreement = new AgreementTracker(context, links);
 
         // Pushes and exchanges
         pushTargets = new PushTargets(context, links, outbox);
-        pushScheduler = new PushScheduler(context, topics, links, outbox, pushTargets, syncs, receipts);
+        pushScheduler = new PushScheduler(context, topics, links, outbox, pushTargets, syncs, confirmations.writes());
         rounds = new Rounds(context, topics, selection, syncs, pushTargets);
         RunApplier runs = new RunApplier(context, clock, pushScheduler, syncs);
         responder = new ExchangeResponder(context, topics, links, membership, pushScheduler, rounds, repairs);
@@ -106,7 +97,7 @@ final class CoreParts {
                 topics,
                 links,
                 membership,
-                receiptExchange,
+                confirmations,
                 new PushReceiver(context, topics, pushScheduler, repairs, runs),
                 new ExchangeInitiator(context, topics, membership, pushScheduler, rounds, repairs, runs),
                 repairs);
@@ -135,7 +126,7 @@ final class CoreParts {
     void removeTopic(OpenTopic topic) {
         topics.remove(topic);
         agreement.setWatched(topic, false);
-        inquiries.onTopicClosed(topic.name());
+        confirmations.onTopicClosed(topic.name());
         links.forget(topic.name());
         syncs.onTopicClosed(topic.name());
         rounds.onTopicClosed(topic);

@@ -64,9 +64,15 @@ final class EndOfInput {
                 parts.links.settle();
                 parts.links.takeRemoved().forEach(this::onLinkRemoved);
             }
+            case CONFIRMATIONS -> {
+                parts.confirmations.advance();
+                if (parts.context.deferred().remove(FollowUp.CONNECTIONS)) {
+                    run(FollowUp.CONNECTIONS); // A question may need a connection.
+                }
+            }
             case FETCHES -> parts.syncs.resumeFetches();
             case AGREEMENT -> parts.agreement.report();
-            case RECEIPTS -> parts.receiptExchange.checkAwaitedWrites();
+            case RECEIPTS -> parts.confirmations.checkPendingRequests();
             case PUSHES -> parts.pushScheduler.flush();
         }
     }
@@ -99,12 +105,12 @@ final class EndOfInput {
         parts.pushScheduler.onLinkRemoved(link);
         parts.syncs.onLinkClosed(link);
         parts.membership.onLinkRemoved(link.peer());
-        parts.receiptExchange.onDisconnected(link.peer());
+        parts.confirmations.onDisconnected(link.peer());
     }
 
     void onMembersChanged() {
         parts.topics.all().forEach(OpenTopic::onMembersChanged);
         parts.pushScheduler.onMembersChanged();
-        parts.inquiries.onMembersChanged();
+        parts.confirmations.onMembersChanged();
     }
 }

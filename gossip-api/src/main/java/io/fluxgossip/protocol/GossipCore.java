@@ -6,7 +6,6 @@ import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
@@ -15,26 +14,24 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counters;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.exchange.PeerSync;
 import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
+import io.fluxgossip.protocol.message.Summary;
+import io.fluxgossip.protocol.receipt.Arrival;
+import io.fluxgossip.protocol.receipt.Goal;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -123,9 +120,14 @@ public final class GossipCore {
         return parts.membership.localHealth();
     }
 
-    /** Returns the number of members that only peers know; at least 1 until a peer has reported its count. */
-    public int unknownMembers() {
-        return parts.membership.unknownMemberCount();
+    /** Returns whether this node has no member, and has found out that no other cluster exists. */
+    public boolean isFirst() {
+        return parts.membership.roster().isFirst();
+    }
+
+    /** Returns whether this node has joined and, at least once, has known all members that its peers know. */
+    public boolean hasKnownAllMembers() {
+        return parts.membership.roster().hasKnownAll();
     }
 
     /** Returns another running node that has this node's name; null if there is none. */
@@ -154,7 +156,7 @@ public final class GossipCore {
 
     /** Returns whether this node holds the write with exactly this version, or has received it if it is an event. */
     public boolean holds(String topic, Version version) {
-        return topics.get(topic).holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false));
+        return Arrival.hasArrived(topics.get(topic), version);
     }
 
     // Topics
@@ -170,6 +172,7 @@ public final class GossipCore {
             OpenTopic topic = parts.addTopic(config, replica);
             parts.modes.onOpened(topic);
             parts.syncs.compareWithAll(topic);
+            parts.confirmations.onTopicOpened(topic.name());
         }
         return end.finish();
     }
@@ -193,16 +196,6 @@ public final class GossipCore {
     public List<Effect> journalAdvanced(long now) {
         context.begin(now);
         return end.finish();
-    }
-
-    /** Compares a topic with all connected peers at once, and sends them the entries that they lack. */
-    public List<Effect> compare(long now, String topic) {
-        return end.process(now, () -> parts.syncs.compareWithAll(topics.get(topic)));
-    }
-
-    /** Requests a write from its origin if the topic does not push, instead of leaving it to the next exchanges. */
-    public List<Effect> fetch(long now, String topic, Version version) {
-        return end.process(now, () -> parts.syncs.fetchFromOrigin(topics.get(topic), version));
     }
 
     /**
@@ -274,55 +267,18 @@ public final class GossipCore {
         return end.process(now, () -> parts.agreement.setWatched(topics.get(topic), isWatched));
     }
 
-    /** Asks members whether they hold a write. {@link Effect.Received} reports their answers. */
-    public List<Effect> requestReceipts(long now, String topic, Version version, Collection<NodeId> members) {
-        return end.process(now, () -> parts.receipts.track(topic, version, members));
+    /** Pursues a goal, and reports {@link Effect.Progress} with the number of this call until it is cancelled. */
+    public List<Effect> await(long now, long call, Goal goal) {
+        return end.process(now, () -> parts.confirmations.begin(call, goal));
     }
 
-    /** Stops asking members whether they hold a write. */
-    public void cancelReceipts(String topic, Version version) {
-        parts.receipts.stopTracking(topic, version);
+    public List<Effect> cancel(long now, long call) {
+        return end.process(now, () -> parts.confirmations.cancel(call));
     }
 
-    /**
-     * Compares the whole state of a topic with that of each member. {@link Effect.Inquired} reports the results.
-     *
-     * @param ticket identifies the call: higher than all before, or that of an earlier call to add members to it
-     */
-    public List<Effect> inquire(long now, String topic, Inquiry inquiry, long ticket, Collection<NodeId> members) {
-        return end.process(now, () -> parts.inquiries.inquire(topics.get(topic), inquiry, ticket, members));
-    }
-
-    /**
-     * Answers the request for a collection in an {@link Effect.Asked}.
-     *
-     * @param receipts the results of an inquiry with the members; null if that has not ended yet
-     */
-    public List<Effect> answerCollection(long now, Effect.Asked asked, @Nullable Map<NodeId, Receipt> receipts) {
-        return end.process(
-                now,
-                () -> parts.inquiries.answerCollection(
-                        topics.get(asked.request().topic()), asked, receipts));
-    }
-
-    /** Stops the comparisons that {@link #inquire} has begun. */
-    public void cancelInquiry(String topic, Inquiry inquiry) {
-        parts.inquiries.stop(topic, inquiry);
-    }
-
-    /** Creates a request for a peer's digests of these topics, or of as many as fit into a message. */
-    public StateQuery stateQuery(long now, NodeId peer, Collection<String> names) {
-        context.begin(now);
-        List<DigestRequest> requests = names.stream()
-                .map(name -> topics.get(name).compareRequestForDigest())
-                .toList();
-        Message.Exchange message = parts.syncs.detachedExchange(peer, requests);
-        Map<String, Long> written = new HashMap<>();
-        for (DigestRequest request : message.requests()) {
-            OpenTopic topic = topics.get(request.topic());
-            written.put(topic.name(), topic.replica().watermark(topic.writer()));
-        }
-        return new StateQuery(message, written);
+    /** Asks the members at once for what a topic lacks to be ready, because a caller waits for that. */
+    public List<Effect> hurry(long now, String topic) {
+        return end.process(now, () -> parts.confirmations.hurry(topic));
     }
 
     // Members
@@ -332,9 +288,9 @@ public final class GossipCore {
         return end.process(now, () -> parts.membership.join(self));
     }
 
-    /** Reports that this node, which began as {@link MemberState#joining}, has found a cluster or begun one. */
-    public List<Effect> joined(long now) {
-        return end.process(now, () -> parts.membership.markJoined());
+    /** Reports that this node has found a cluster, or else that it is the first because no other member exists. */
+    public List<Effect> joined(long now, boolean isFirst) {
+        return end.process(now, () -> parts.membership.markJoined(isFirst));
     }
 
     /**
@@ -367,20 +323,7 @@ public final class GossipCore {
     /** Creates an exchange without topics, by which a peer receives the member state of this node at once. */
     public Message.Exchange memberExchange(long now, NodeId peer) {
         context.begin(now);
-        return parts.syncs.detachedExchange(peer, List.of());
-    }
-
-    /**
-     * Takes the member updates and the clock from the answer to a {@link #stateQuery} or {@link #memberExchange}. The
-     * peer does not send its clock again for a minute.
-     */
-    public List<Effect> receiveDetachedAnswer(long now, long sentMillis, NodeId peer, Message.Answer answer) {
-        return end.process(now, () -> {
-            if (answer.clockMillis() > 0) {
-                context.compareClock(peer, answer.clockMillis(), now - sentMillis);
-            }
-            parts.membership.merge(peer, answer.memberUpdates());
-        });
+        return new Message.Exchange(List.of(), Summary.NONE, parts.membership.updatesFor(peer));
     }
 
     /** Prepares to leave: peers are sent all that they lack, and this node fetches no large state any more. */
@@ -496,7 +439,9 @@ public final class GossipCore {
     /** Answers an exchange that a peer has started. */
     public Answered answer(long now, NodeId peer, Message.Exchange exchange) {
         context.begin(now);
-        return new Answered(parts.responder.answer(peer, exchange), end.finish());
+        Message.Answer answer = parts.responder.answer(peer, exchange);
+        parts.confirmations.onAnswerSent(peer, exchange.requests(), answer);
+        return new Answered(answer, end.finish());
     }
 
     /** Returns the source of the pieces of a stream that a peer has requested. */
@@ -558,8 +503,7 @@ public final class GossipCore {
             case RECONNECT -> parts.links.reconnect();
             case IDLE_CHECK -> parts.links.closeIdle();
             case RETRY -> ifConnected(Objects.requireNonNull(timer.peer()), sync -> sync.onRetryTimer(timer.number()));
-            case RECEIPT_RETRY -> parts.receipts.retryOverdue();
-            case INQUIRY_RETRY -> parts.inquiries.retryOverdue(timer.number());
+            case CONFIRMATIONS -> parts.confirmations.onTimer(timer.number());
         }
         return end.finish();
     }

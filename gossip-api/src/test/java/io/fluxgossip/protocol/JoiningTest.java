@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Summary;
+import io.fluxgossip.protocol.receipt.Goal;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -105,7 +107,8 @@ class JoiningTest {
     @Test
     void clockInTheAnswerToATopicExchangeIsUsed() {
         Message.Answer answer = new Message.Answer(List.of(), false, List.of(), PiggybackedUpdates.NONE, NOW + 90_000);
-        core.receiveDetachedAnswer(NOW, NOW, seed.member(), answer);
+        core.await(NOW, 1, Goal.readiness(Rights.MODES, 0));
+        core.receive(NOW, seed.member(), answer);
         assertThat(core.clockAheadMillis()).isEqualTo(-90_000);
     }
 }

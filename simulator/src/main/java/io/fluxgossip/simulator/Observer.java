@@ -2,6 +2,8 @@ package io.fluxgossip.simulator;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Message;
 
@@ -38,7 +40,7 @@ public interface Observer {
 
     default void unreached(NodeView node, Effect.Unreached unreached) {}
 
-    default void received(NodeView node, Effect.Received received) {}
+    default void received(NodeView node, NodeId member, Version version, Receipt receipt) {}
 
     default void refused(NodeView node, Effect.Refused refused) {}
 

@@ -7,6 +7,7 @@ import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -15,8 +16,11 @@ import io.fluxgossip.protocol.Written;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
+import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.receipt.Goal;
+import io.fluxgossip.protocol.receipt.Quorum;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.simulation.Network;
 import java.time.Duration;
@@ -24,6 +28,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +81,11 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
 
     /** The time of the last message on each connection. Used only if idle connections are dropped. */
     private final Map<NodeId, Long> usedMicros = new HashMap<>();
+
+    /** The writes for which receipts were requested, by the number of the call. */
+    private final Map<Long, Sought> sought = new HashMap<>();
+
+    private record Sought(Version version, Map<NodeId, Receipt> receipts) {}
 
     private final Exchanges exchanges;
 
@@ -141,7 +152,10 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
 
     /** Requests receipts for a write from these members. They are reported to {@link Observer#received}. */
     public void seek(String topic, Version version, Collection<NodeId> members) {
-        carryOut("seek", topic, core.requestReceipts(now(), topic, version, members));
+        long call = sought.size();
+        sought.put(call, new Sought(version, new HashMap<>()));
+        Goal goal = Goal.holders(topic, version, Quorum.SELECTED, Set.copyOf(members));
+        carryOut("seek", topic, core.await(now(), call, goal.withEachChange()));
     }
 
     public Entry remove(String topic, String key) {
@@ -399,18 +413,16 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
     }
 
     @Override
-    public void inquired(Effect.Inquired inquired) {
-        // Experiments make no inquiries.
-    }
-
-    @Override
-    public void asked(Effect.Asked asked) {
-        // Experiments make no inquiries.
-    }
-
-    @Override
-    public void received(Effect.Received received) {
-        world.observer().received(this, received);
+    public void progress(Effect.Progress progress) {
+        Sought write = Objects.requireNonNull(sought.get(progress.call()));
+        progress.receipts().forEach((member, receipt) -> {
+            if (write.receipts().put(member, receipt) != receipt) {
+                world.observer().received(this, member, write.version(), receipt);
+            }
+        });
+        if (progress.status() == WaitStatus.MET) {
+            at(world.micros(), () -> carryOut("cancel", progress.call(), core.cancel(now(), progress.call())));
+        }
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,9 +60,9 @@ class ReceiptCostTest {
         Map<NodeId, Duration> held = new HashMap<>();
         simulation.observe(new Observer() {
             @Override
-            public void received(NodeView node, Effect.Received received) {
-                if (received.receipt() == Receipt.HELD) {
-                    held.put(received.member(), simulation.time());
+            public void received(NodeView node, NodeId holder, Version version, Receipt receipt) {
+                if (receipt == Receipt.HELD) {
+                    held.put(holder, simulation.time());
                 }
             }
         });

@@ -9,14 +9,10 @@ import io.fluxgossip.node.loop.DroppedErrors;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.GossipCore;
-import io.fluxgossip.protocol.StateQuery;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.Hello;
-import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.transport.Transport;
 import java.net.ConnectException;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -277,50 +273,9 @@ public final class Connections {
         }
     }
 
-    /**
-     * Returns the current connections to the members that have joined a cluster, in the order of their names.
-     */
-    public List<Session> sessionsOfJoinedMembers() {
-        assert loop.isWithin();
-        return members.joined().stream()
-                .map(member -> sessions.get(member.id()))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    public List<Session> sessionsOfObservers() {
-        assert loop.isWithin();
-        return sessions.values().stream()
-                .filter(session -> members.isObserver(session.peer()))
-                .toList();
-    }
-
-    /** Receives the outcome of {@link #queryState}, within the loop. */
-    @FunctionalInterface
-    public interface QueryCallback {
-
-        /**
-         * Called once, when the answer has arrived or the request has failed.
-         *
-         * @param answer null if the request has failed or timed out
-         */
-        void onFinished(StateQuery stateQuery, Message.@Nullable Answer answer);
-    }
-
-    /**
-     * Requests a peer's digests of these topics, outside the regular exchanges, to find out which entries it holds.
-     */
-    public void queryState(Session session, Collection<String> topics, Duration timeout, QueryCallback callback) {
-        assert loop.isWithin();
-        long sentAtMillis = loop.now();
-        StateQuery stateQuery = core.stateQuery(sentAtMillis, session.peer(), topics);
-        session.exchange(stateQuery.message(), timeout)
-                .subscribe(
-                        answer -> loop.submit(() -> {
-                            loop.perform(core.receiveDetachedAnswer(loop.now(), sentAtMillis, session.peer(), answer));
-                            callback.onFinished(stateQuery, answer);
-                        }),
-                        failure -> loop.submit(() -> callback.onFinished(stateQuery, null)));
+    /** Opens no further connections, and completes when the dials that are under way have ended. */
+    public Mono<Void> finishDials() {
+        return Objects.requireNonNull(dialer, "the node listens").finish();
     }
 
     /** Emits the current connection to a member, and opens one if there is none. Safe from any thread. */

@@ -40,6 +40,8 @@ public final class Dialer {
     private final Map<String, NodeId> lastNodeByAddress =
             Collections.synchronizedMap(new RecentMap<>(MAX_REMEMBERED_ADDRESSES));
 
+    private volatile boolean isFinished;
+
     public Dialer(Transport.Listener listener, NodeId self) {
         this.listener = listener;
         this.self = self;
@@ -68,7 +70,15 @@ public final class Dialer {
 
     /** Dials an address, or joins the attempt that is in progress, and emits the connection after the handshake. */
     public Mono<Transport.Connection> connect(Address address) {
-        return Mono.defer(() -> attemptsInProgress.computeIfAbsent(address, this::dial));
+        return Mono.defer(() -> isFinished ? Mono.never() : attemptsInProgress.computeIfAbsent(address, this::dial));
+    }
+
+    /** Begins no further attempts, and completes when those in progress have ended. */
+    Mono<Void> finish() {
+        return Mono.defer(() -> {
+            isFinished = true;
+            return Mono.whenDelayError(List.copyOf(attemptsInProgress.values())).onErrorComplete();
+        });
     }
 
     /** Logs that an address cannot be reached, once until it is reached again. */

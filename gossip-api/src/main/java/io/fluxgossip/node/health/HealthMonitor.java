@@ -11,6 +11,8 @@ import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -59,7 +61,8 @@ public final class HealthMonitor {
     private boolean isHeapNearlyFull;
     private boolean isCertificateValid = true;
     private boolean isStorageWorking = true;
-    private List<String> incompleteTopics = List.of();
+    /** The reason for each topic that lacks room to become ready, by its name. */
+    private final Map<String, String> incompleteTopics = new TreeMap<>();
 
     public HealthMonitor(Members members, Joining joining, HeapBudget heapBudget, Loop loop) {
         this.loop = loop;
@@ -104,10 +107,14 @@ public final class HealthMonitor {
         isStorageWorking = isWorking;
     }
 
-    /** Sets the reasons for which topics lack room to become ready, for the next check. */
-    public void setIncompleteTopics(List<String> reasons) {
+    /** Sets the limits that keep a topic from becoming ready, for the next check; none if it is ready or closed. */
+    public void setExceededLimits(String topic, List<String> limits) {
         assert loop.isWithin();
-        incompleteTopics = reasons;
+        incompleteTopics.remove(topic);
+        limits.forEach(limit -> incompleteTopics.put(
+                topic,
+                "topic '" + topic + "' is not ready: members hold more than this node's limit of " + limit
+                        + ". Raise it, delete keys, or declare the topic partial()"));
     }
 
     /** Returns whether topics have filled or freed their heap budget since the last check. */
@@ -167,7 +174,7 @@ public final class HealthMonitor {
                         isHeapNearlyFull ? HEAP_FAULT : "",
                         namesake == null ? "" : describeNamesake(namesake))
                 .filter(fault -> !fault.isEmpty());
-        return Stream.concat(incompleteTopics.stream(), faults).toList();
+        return Stream.concat(incompleteTopics.values().stream(), faults).toList();
     }
 
     /** Publishes the health of a node that belongs to a cluster and is not leaving. */

@@ -4,13 +4,14 @@ import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.SeedSearch.Evidence;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.protocol.GossipCore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 
 /**
  * Decides when a starting node belongs to a cluster, and lets callers wait until it knows the members. Readiness,
@@ -29,9 +30,6 @@ public final class Joining {
     /** Time to wait if all other seeds are searching for a cluster as well, in case one of them finds it. */
     private static final long ALL_SEEDS_JOINING_MILLIS = 1_000;
 
-    /** A number of unknown members that exceeds the size of any cluster. */
-    private static final int MORE_THAN_ALL_MEMBERS = 1 << 30;
-
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Loop loop;
@@ -40,31 +38,14 @@ public final class Joining {
     private final SeedSearch search;
     private final NodeSettings settings;
 
-    private final List<Waiter> waiters = new ArrayList<>();
-
-    /** One subscription to {@link #whenEnoughMembersKnown}. */
-    private record Waiter(MemberCondition condition, MonoSink<Integer> sink) {}
-
-    /** Decides whether this node knows enough members for a caller to continue. */
-    @FunctionalInterface
-    public interface MemberCondition {
-        /**
-         * Returns whether the known members are enough.
-         *
-         * @param known number of other members that this node knows as alive or suspected
-         * @param unknown number of further members that only its peers know
-         */
-        boolean isMet(int known, int unknown);
-    }
+    private final OneTimeSignal joinedSignal = new OneTimeSignal();
+    private final OneTimeSignal allKnownSignal = new OneTimeSignal();
 
     private volatile boolean joined;
     private volatile List<String> unreachedSeeds = List.of();
 
     /** Whether this node has, at least once, known as many members as its peers, or has been the first node. */
     private volatile boolean knewAllMembers;
-
-    /** Whether the evidence has shown that no cluster exists besides this node. Reset when it meets a member of one. */
-    private boolean first;
 
     // The evaluation of the evidence
 
@@ -92,7 +73,7 @@ public final class Joining {
         this.search = search;
         this.settings = settings;
         this.joined = settings.beginsClusterAtOnce();
-        this.first = joined;
+
         this.knewAllMembers = joined;
         if (joined) {
             members.onLocalNodeJoined();
@@ -107,12 +88,6 @@ public final class Joining {
     /** Returns whether this node has joined, and has known all members at least once. Safe from any thread. */
     public boolean hasKnownAllMembers() {
         return knewAllMembers;
-    }
-
-    /** Returns whether this node has no member of a cluster, and the evidence shows that none exists. */
-    boolean isFirst() {
-        assert loop.isWithin();
-        return first;
     }
 
     /**
@@ -134,21 +109,17 @@ public final class Joining {
             aloneSinceMillis = nowMillis;
         }
         if (members.census().joined() > 0) {
-            first = false;
             aloneSinceMillis = nowMillis;
             evaluatedRevision = -1;
-            markJoined("has joined a cluster");
-            knewAllMembers = knewAllMembers || core.unknownMembers() == 0;
-        } else if (!first) {
+            if (!joined) {
+                markJoined(/* isFirst= */ false);
+            }
+        } else if (!core.isFirst()) {
             checkWhetherFirst(nowMillis);
         }
-        if (joined && !waiters.isEmpty()) {
-            int unknown = unknownMembers();
-            List<Waiter> satisfied = waiters.stream()
-                    .filter(waiter -> waiter.condition.isMet(members.presentCount(), unknown))
-                    .toList();
-            waiters.removeAll(satisfied);
-            satisfied.forEach(waiter -> waiter.sink.success(unknown));
+        if (joined && !knewAllMembers && core.hasKnownAllMembers()) {
+            knewAllMembers = true;
+            allKnownSignal.complete();
         }
     }
 
@@ -174,9 +145,7 @@ public final class Joining {
         }
         long remainingMillis = waitStartMillis + waitMillis - nowMillis;
         if (remainingMillis <= 0) {
-            first = true;
-            knewAllMembers = true;
-            markJoined("is the first of its cluster");
+            markJoined(/* isFirst= */ true);
         } else if (timerDueMillis == NEVER || timerDueMillis > nowMillis + remainingMillis) {
             timerDueMillis = nowMillis + remainingMillis;
             // The task need not call the check itself: the loop runs it after each submitted task.
@@ -219,13 +188,14 @@ public final class Joining {
                 : settings.joinRules().unansweredMillis();
     }
 
-    private void markJoined(String logMessage) {
+    private void markJoined(boolean isFirst) {
         if (!joined) {
             joined = true;
             members.onLocalNodeJoined();
-            loop.perform(core.joined(loop.now()));
-            ProgressLog.info("{} {}", loop.id(), logMessage);
+            ProgressLog.info("{} {}", loop.id(), isFirst ? "is the first of its cluster" : "has joined a cluster");
         }
+        loop.perform(core.joined(loop.now(), isFirst));
+        joinedSignal.complete();
     }
 
     /** Returns why this node does not belong to a cluster yet, as texts for its health and for errors. */
@@ -248,11 +218,8 @@ public final class Joining {
 
     /** Fails all waiting calls, because the node is closed. */
     public void close() {
-        assert loop.isWithin();
-        List<Waiter> remaining = List.copyOf(waiters);
-        waiters.clear();
-        remaining.forEach(
-                waiter -> waiter.sink.error(new NodeClosedException(loop.id().toString())));
+        Stream.of(joinedSignal, allKnownSignal)
+                .forEach(signal -> signal.fail(new NodeClosedException(loop.id().toString())));
     }
 
     /**
@@ -264,38 +231,14 @@ public final class Joining {
         return seeds.isEmpty() ? List.of("seeds") : seeds;
     }
 
-    /** Returns the number of members that only peers know; always 0 once this node has known all members. */
-    private int unknownMembers() {
-        return knewAllMembers ? 0 : core.unknownMembers();
+    /** Completes when this node belongs to a cluster. Safe from any thread. */
+    public Mono<Void> whenJoined() {
+        return Mono.defer(() -> joined ? Mono.empty() : joinedSignal.asMono().publishOn(loop.delivery()));
     }
 
     /** Completes when this node has joined, and knows all members that its peers know. Safe from any thread. */
     public Mono<Void> whenAllMembersKnown() {
-        return whenEnoughMembersKnown((known, unknown) -> unknown == 0).then();
-    }
-
-    /**
-     * Waits until this node belongs to a cluster and knows enough members, and then emits the number of members that it
-     * does not know yet. Emits 0 at once if this node has known all members before, or if the condition needs no other
-     * member in a cluster of any size. Fails if the node is closed meanwhile. Safe from any thread.
-     */
-    public Mono<Integer> whenEnoughMembersKnown(MemberCondition condition) {
-        return Mono.defer(() -> knewAllMembers || condition.isMet(0, MORE_THAN_ALL_MEMBERS)
-                ? Mono.just(0)
-                : await(condition).publishOn(loop.delivery()));
-    }
-
-    private Mono<Integer> await(MemberCondition condition) {
-        return Mono.create(sink -> {
-            Waiter waiter = new Waiter(condition, sink);
-            sink.onCancel(() -> loop.run(() -> waiters.remove(waiter)));
-            loop.run(() -> {
-                if (loop.isClosed()) {
-                    sink.error(new NodeClosedException(loop.id().toString()));
-                } else {
-                    waiters.add(waiter);
-                }
-            });
-        });
+        return Mono.defer(
+                () -> knewAllMembers ? Mono.empty() : allKnownSignal.asMono().publishOn(loop.delivery()));
     }
 }

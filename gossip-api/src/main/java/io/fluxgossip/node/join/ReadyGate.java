@@ -5,57 +5,86 @@ import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.WaitingCalls;
+import io.fluxgossip.node.member.Waits;
+import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.receipt.Goal;
 import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Delays conditional writes, such as {@code putIfAbsent} and {@code update}, until their topic is ready. Before that,
- * this node could treat a key as absent that other members hold. Each open topic has one gate, which opens once, when
- * {@link Readiness} reports the topic as ready. Any thread may wait at it.
+ * Follows the readiness of one topic, and delays conditional writes, such as {@code putIfAbsent} and {@code update},
+ * until the topic is ready. Before that, this node could treat a key as absent that other members hold. Any thread may
+ * wait at the gate.
  */
 public final class ReadyGate {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
+    /**
+     * Time after which members are asked about a topic without a waiting caller. A starting cluster is spared these
+     * messages, and the first conditional write need not wait for them later, even if the node is cut off by then.
+     */
+    private static final long ASK_ANYWAY_MILLIS = 60_000;
+
     private final Loop loop;
+    private final GossipCore core;
     private final String topic;
     private final Supplier<Health> health;
-    private final Runnable queryMembers;
 
     private final OneTimeSignal opened = new OneTimeSignal();
+    private final AtomicBoolean isAwaited = new AtomicBoolean();
+    private final Disposable.Swap readiness = Disposables.swap();
     private volatile boolean isOpen;
 
-    /**
-     * Creates a gate that is not open yet.
-     *
-     * @param health returns the health of the node, which explains the error of a write that has waited too long
-     * @param queryMembers runs whenever a caller begins to wait, so that the topic becomes ready as soon as possible
-     */
-    public ReadyGate(Loop loop, String topic, Supplier<Health> health, Runnable queryMembers) {
+    public ReadyGate(Loop loop, GossipCore core, String topic, Supplier<Health> health) {
         this.loop = loop;
+        this.core = core;
         this.topic = topic;
         this.health = health;
-        this.queryMembers = queryMembers;
     }
 
-    /** Lets all waiting and future callers pass, because the topic is ready. */
-    public void open() {
-        assert loop.isWithin();
-        isOpen = true;
-        opened.complete();
+    /**
+     * Begins to follow a topic that the core has opened. When it is ready, {@code onReady} runs and the gate opens.
+     *
+     * @param exceededLimits receives the limits that keep the topic from becoming ready; none when it is
+     */
+    public void start(Waits waits, Consumer<List<String>> exceededLimits, Runnable onReady) {
+        readiness.update(Flux.defer(() -> waits.follow(Goal.readiness(topic, isAwaited.get() ? 0 : ASK_ANYWAY_MILLIS)))
+                .doOnNext(progress ->
+                        exceededLimits.accept(progress.status() == WaitStatus.MET ? List.of() : progress.notes()))
+                .any(progress -> progress.status() == WaitStatus.MET)
+                .subscribe(
+                        isReady -> {
+                            onReady.run();
+                            isOpen = true;
+                            opened.complete();
+                        },
+                        this::fail));
+    }
+
+    public boolean isOpen() {
+        return isOpen;
     }
 
     /** Fails all waiting and future callers with this error. Has no effect if the gate is open. */
     public void fail(Throwable reason) {
+        readiness.dispose();
         opened.fail(reason);
     }
 
     private void queryMembersUnlessOpen() {
-        if (!isOpen) {
-            queryMembers.run();
+        if (!isOpen && !isAwaited.getAndSet(true)) {
+            loop.submitInput(now -> core.hurry(now, topic));
         }
     }
 

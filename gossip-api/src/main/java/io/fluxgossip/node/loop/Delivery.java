@@ -2,6 +2,7 @@ package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.InlineKey;
+import io.fluxgossip.time.SteppedTime;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -16,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -177,6 +179,16 @@ public final class Delivery implements Scheduler {
             @Override
             public void dispose() {}
         };
+    }
+
+    /**
+     * Gives each caller of a shared signal a thread for results, since one may block. The signal may end the node or a
+     * topic, so it does not depend on the application's scheduler, or on the progress of virtual time.
+     */
+    public Mono<Void> separately(Mono<Void> shared) {
+        return timers instanceof SteppedTime
+                ? shared
+                : shared.publishOn(Schedulers.fromExecutor(work -> execute(resultThreads, work)));
     }
 
     // Results of calls

@@ -32,6 +32,10 @@ public final class OneTimeSignal {
         });
     }
 
+    public synchronized boolean hasHappened() {
+        return outcome != null;
+    }
+
     private synchronized @Nullable Consumer<MonoSink<Void>> addUnlessHappened(MonoSink<Void> sink) {
         if (outcome == null) {
             waiting.add(sink);

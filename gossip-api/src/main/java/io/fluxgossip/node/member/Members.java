@@ -50,13 +50,10 @@ public final class Members {
     private final Scheduler timers;
     private final MemberLog log;
     private volatile long lastArrivalNanos;
-    private volatile Census census = new Census(0, 0, 0, 0, 0);
+    private volatile Census census = new Census(0, 0, 0, 0);
 
     /** The phase that each member has announced, such as joining or leaving, by name. */
     private final Map<String, Phase> phases = new ConcurrentHashMap<>();
-
-    /** Whether the member that departed last has failed, rather than left. */
-    private volatile boolean wasLastDepartureFailure;
 
     /** Whether this node belongs to a cluster. If so, every present member does too, since it has met this node. */
     private volatile boolean hasLocalNodeJoined;
@@ -70,11 +67,11 @@ public final class Members {
      *
      * @param present members that are alive or suspected
      * @param joined present members that belong to a cluster
-     * @param staying joined members that are not leaving
+     *
      * @param suspected present members that are suspected
      * @param failed members that have failed, and are not forgotten yet
      */
-    public record Census(int present, int joined, int staying, int suspected, int failed) {}
+    public record Census(int present, int joined, int suspected, int failed) {}
 
     public Members(NodeId self, Scheduler timers, Delivery delivery) {
         this.self = self;
@@ -90,14 +87,14 @@ public final class Members {
         return feed.<MemberEvent>flux(MemberEventSubscription::new);
     }
 
-    /** Adds or replaces a member, notifies the subscribers, and returns the member as the public API shows it. */
-    public Member update(MemberState memberState) {
+    /** Adds or replaces a member, and notifies the subscribers. */
+    public void update(MemberState memberState) {
         Member member =
                 new Member(memberState.member(), memberState.address(), memberState.tags(), memberState.state());
         if (memberState.isObserver()) {
             forget(member.name());
             observers.put(member.name(), member);
-            return member;
+            return;
         }
         observers.remove(member.name());
         Member previous = members.put(member.name(), member);
@@ -107,37 +104,26 @@ public final class Members {
             lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
         }
         phases.put(member.name(), memberState.phase());
-        if (!member.isPresent()) {
-            wasLastDepartureFailure = member.state() == MemberStatus.FAILED;
-        }
+
         census = countMembers();
         incrementRevision();
         feed.changed(List.of(member), Member::name);
-        return member;
     }
 
     private Census countMembers() {
         int present = 0;
         int joined = 0;
-        int staying = 0;
+
         int suspected = 0;
         int failed = 0;
         for (Member member : members.values()) {
             present += member.isPresent() ? 1 : 0;
             joined += isJoined(member) ? 1 : 0;
-            staying += isJoined(member) && !isLeaving(member) ? 1 : 0;
+
             suspected += member.state() == MemberStatus.SUSPECTED ? 1 : 0;
             failed += member.state() == MemberStatus.FAILED ? 1 : 0;
         }
-        return new Census(present, joined, staying, suspected, failed);
-    }
-
-    /**
-     * Returns whether failures have removed the last joined member, so that this node may be cut off. Earlier failures
-     * are ignored if the last member to depart has left in an orderly way.
-     */
-    public boolean isAloneAfterFailure() {
-        return wasLastDepartureFailure && census.joined() == 0 && census.failed() > 0;
+        return new Census(present, joined, suspected, failed);
     }
 
     public Census census() {
@@ -177,20 +163,17 @@ public final class Members {
         return member.isPresent() && (hasLocalNodeJoined || phases.get(member.name()) != Phase.JOINING);
     }
 
-    /** Returns whether a member has begun to leave, so that entries that are sent to it may be lost with it. */
-    public boolean isLeaving(Member member) {
-        return phases.get(member.name()) == Phase.LEAVING;
-    }
-
     /** Records that this node belongs to a cluster, which makes all present members joined. */
     public void onLocalNodeJoined() {
         hasLocalNodeJoined = true;
         census = countMembers();
     }
 
-    /** Returns the present members that belong to a cluster. Readiness and handover wait for these. */
-    public List<Member> joined() {
-        return members.values().stream().filter(this::isJoined).toList();
+    /**
+     * Returns the members from which an {@link io.fluxgossip.Ack} selects: the present ones, or else the failed ones.
+     */
+    public List<Member> eligible() {
+        return presentCount() == 0 ? failed() : present();
     }
 
     /** Returns whether this run of a node has failed; false if the node has restarted since, or is forgotten. */

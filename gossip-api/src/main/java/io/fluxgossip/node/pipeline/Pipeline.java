@@ -5,7 +5,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.connection.Connections;
-import io.fluxgossip.node.connection.ExchangeObserver;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.WaitingCalls;
@@ -62,7 +61,6 @@ public final class Pipeline implements Effect.Handler {
     private final Connections connections;
     private final Transport.Traffic traffic;
     private final Telemetry telemetry;
-    private final ExchangeObserver exchangeObserver;
 
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
@@ -83,7 +81,6 @@ public final class Pipeline implements Effect.Handler {
             Connections connections,
             Transport.Traffic traffic,
             Telemetry telemetry,
-            ExchangeObserver exchangeObserver,
             BiFunction<NodeId, String, TopicList> topicLists) {
         this.topicLists = topicLists;
         this.loop = loop;
@@ -91,7 +88,6 @@ public final class Pipeline implements Effect.Handler {
         this.connections = connections;
         this.traffic = traffic;
         this.telemetry = telemetry;
-        this.exchangeObserver = exchangeObserver;
     }
 
     /** Performs the effects of all inputs from here on, and passes the reports among them to the listener. */
@@ -298,7 +294,7 @@ public final class Pipeline implements Effect.Handler {
             }
             Answered answered = core.answer(loop.now(), session.peer(), exchange);
             loop.perform(answered.effects());
-            exchangeObserver.onAnswerSent(session.peer(), exchange, answered.answer());
+
             return answered.answer();
         }
 
@@ -334,7 +330,7 @@ public final class Pipeline implements Effect.Handler {
      */
     @Override
     public void ask(Effect.Ask request) {
-        long sentAtMillis = loop.now();
+
         connections.withSession(
                 request.peer(),
                 session -> session.exchange(request.message(), Duration.ofMillis(request.timeoutMillis()))
@@ -342,8 +338,6 @@ public final class Pipeline implements Effect.Handler {
                                 answer -> {
                                     session.recordMessageReceived(loop.now());
                                     submitIfCurrent(session, now -> core.receive(now, session.peer(), answer));
-                                    loop.submit(() -> exchangeObserver.onAnswerReceived(
-                                            request.peer(), sentAtMillis, request.message(), answer));
                                 },
                                 failure -> submitIfCurrent(session, now -> core.unanswered(now, request.peer()))));
     }

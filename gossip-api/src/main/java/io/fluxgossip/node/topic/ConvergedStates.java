@@ -218,7 +218,8 @@ final class ConvergedStates {
         /** Completes when a state is published, and the minimum time between two inquiries has passed. */
         private Mono<Void> confirmAndPublish(Moment candidate) {
             lag.onConfirmationRequested();
-            Mono<Void> inquiry = quorums.awaitSharedQuorum(ack, mode.get().interval());
+            Mono<Void> inquiry = quorums.awaitQuorum(
+                    Inquiry.MEMBER_HOLDS_OURS, ack, mode.get().interval());
             return Mono.when(confirm(candidate, inquiry).doOnNext(this::publish), quorums.pauseBetweenInquiries());
         }
 

@@ -14,6 +14,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.Watch;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.access.PutParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
@@ -51,6 +52,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -114,6 +116,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     private final Mono<Void> ready;
     private final Mono<Void> leave;
+    private final long openedMillis;
+
+    private final AtomicBoolean isReadyObserved = new AtomicBoolean();
     private volatile Mode mode;
 
     /** Time for which changes are collected before they are pushed. The adaptive mode changes it. */
@@ -131,10 +136,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
      * @param content the entries from the journal, which fill the replica before the topic is opened; null if the
      *     storage has none
      * @param gate delays conditional writes until the topic is ready
-     * @param ready completes when the topic is ready
+     *
      * @param leave waits until the other members hold the entries, and then closes the topic
      */
-    public record Lifecycle(@Nullable JournalContent content, ReadyGate gate, Mono<Void> ready, Mono<Void> leave) {}
+    public record Lifecycle(@Nullable JournalContent content, ReadyGate gate, Mono<Void> leave) {}
 
     /**
      * Creates a topic that is about to be opened.
@@ -160,8 +165,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.members = members;
         this.inlet = inlet;
         this.lifecycle = lifecycle;
-        this.ready = untilClosed(lifecycle.ready()).cache();
+        this.ready = Mono.defer(this::awaitReadiness);
         this.leave = Mono.fromRunnable(inlet::close).then(lifecycle.leave()).cache();
+        this.openedMillis = loop.now();
         this.receipts = receipts;
         this.agreement = agreement;
         this.spec = spec;
@@ -223,13 +229,29 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return Objects.requireNonNull(events, "only an event topic has events");
     }
 
-    /** Releases the calls that wait until the topic is ready. */
-    public void markReady() {
+    /** Called before the calls that wait until the topic is ready are released. */
+    public void onReady() {
         assert loop.isWithin();
         if (events != null) {
             events.onTopicReady();
         }
-        readyGate().open();
+    }
+
+    /** Each caller gets a signal of its own, since it may block. The first wait is observed and logged. */
+    private Mono<Void> awaitReadiness() {
+        Mono<Void> opened = readyGate().isOpen() ? Mono.empty() : readyGate().whenOpen();
+        return isReadyObserved.getAndSet(true)
+                ? opened
+                : inlet.observe("gossip.ready", opened).doOnSuccess(done -> logReady());
+    }
+
+    private void logReady() {
+        ProgressLog.info(
+                "{}: topic '{}' is ready: {} keys, {} ms after it was opened",
+                loop.id().name(),
+                name(),
+                replica.size(),
+                loop.now() - openedMillis);
     }
 
     // Writes
@@ -366,18 +388,17 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Version> await(Version version) {
-        return untilClosed(receipts.await(replica, version).publishOn(loop.delivery()));
+        return untilClosed(receipts.await(version));
     }
 
     @Override
     public Mono<Held> whenHeldBy(Version version, Ack ack, Duration within) {
-        return untilClosed(receipts.whenHeldBy(version, ack, within, receipts.await(replica, version)));
+        return untilClosed(receipts.whenHeldBy(version, ack, within));
     }
 
     @Override
     public Flux<Explanation> explain(Version version) {
-        return receipts.explain(version, receipts.await(replica, version), mode().interval())
-                .takeUntilOther(closed.asMono());
+        return receipts.explain(version, mode().interval()).takeUntilOther(closed.asMono());
     }
 
     @Override
@@ -387,7 +408,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Void> leave() {
-        return leave;
+        return loop.delivery().separately(leave);
     }
 
     /** Makes a waiting call fail with a {@link TopicClosedException} when the topic is closed. */
@@ -468,12 +489,6 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     /** Returns the age of the oldest change whose confirmation a subscriber is waiting for; 0 if there is none. */
     public double behindMillis() {
         return Math.max(wholeTopic.lagMillis(), agreement.lagMillis());
-    }
-
-    /** Passes on a member's offer to collect confirmations, or its request for them. */
-    public void onAsked(Effect.Asked asked) {
-        assert loop.isWithin();
-        receipts.quorums().shared().onAsked(asked);
     }
 
     /** Passes a changed agreement to its subscribers. */

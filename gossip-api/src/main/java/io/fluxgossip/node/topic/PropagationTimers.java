@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Records two timers of a topic: how long writes of other nodes take to arrive here ({@link GossipMeter#PROPAGATION}),
@@ -59,7 +58,7 @@ public final class PropagationTimers {
             arrivalTimer.record(Math.max(0, loop.now() - entry.writtenMillis()), TimeUnit.MILLISECONDS);
         } else if (loop.now() - lastSampleMillis >= SAMPLE_INTERVAL_MILLIS) {
             lastSampleMillis = loop.now();
-            receipts.whenHeldBy(entry.version(), Ack.all(), SAMPLE_TIMEOUT, Mono.just(entry.version()))
+            receipts.whenHeldBy(entry.version(), Ack.all(), SAMPLE_TIMEOUT)
                     .filter(held -> held.by().size() > 1)
                     .subscribe(held -> heldByAllTimer.record(held.took()), notHeld -> {});
         }

@@ -11,9 +11,10 @@ public record Capabilities(long bits) {
 
     public static final long RELAYS = 1;
     public static final long COMPARES_KEYS = 1 << 1;
+    public static final long COLLECTS = 1 << 2;
 
     /** The capabilities of this version. */
-    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS);
+    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -23,5 +24,10 @@ public record Capabilities(long bits) {
     /** Whether the member confirms writes key by key, and not only by its watermarks. */
     public boolean comparesKeys() {
         return (bits & COMPARES_KEYS) != 0;
+    }
+
+    /** Whether the member serves requests for a collection in both directions, without having offered that. */
+    public boolean collects() {
+        return (bits & COLLECTS) != 0;
     }
 }

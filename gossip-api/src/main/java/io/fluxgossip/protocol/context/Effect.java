@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.context;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
@@ -65,11 +64,7 @@ public sealed interface Effect {
 
         void refused(Refused refused);
 
-        void received(Received received);
-
-        void inquired(Inquired inquired);
-
-        void asked(Asked asked);
+        void progress(Progress progress);
     }
 
     /**
@@ -207,38 +202,16 @@ public sealed interface Effect {
     }
 
     /**
-     * The result so far of {@link GossipCore#inquire} with one member.
+     * A call of {@link GossipCore#await} has an outcome, or is late.
      *
-     * @param ticket the result applies to the calls with this ticket and with lower ones
-     * @param collected the receipts of the members for which a collector has answered; empty in other inquiries
+     * @param receipts the latest receipt of each member that counts
+     * @param notes details of the status, as texts for people
      */
-    record Inquired(
-            NodeId member, String topic, Inquiry inquiry, long ticket, Receipt receipt, Map<NodeId, Receipt> collected)
+    record Progress(long call, WaitStatus status, boolean isLate, Map<NodeId, Receipt> receipts, List<String> notes)
             implements Report {
         @Override
         public void passTo(Listener listener) {
-            listener.inquired(this);
-        }
-    }
-
-    /**
-     * The origin of a request offers to collect the receipts of all members, or requests that of this node, which has
-     * to answer with {@link GossipCore#answerCollection}.
-     *
-     * @param peer the sender of the message: the origin, or a relay
-     */
-    record Asked(NodeId peer, Message.ReceiptRequest request) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.asked(this);
-        }
-    }
-
-    /** A member has answered whether it holds this write, after {@link GossipCore#requestReceipts}. */
-    record Received(NodeId member, String topic, Version version, Receipt receipt) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.received(this);
+            listener.progress(this);
         }
     }
 

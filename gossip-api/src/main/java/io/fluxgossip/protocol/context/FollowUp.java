@@ -12,6 +12,7 @@ public enum FollowUp {
     MEMBERS,
     NEEDS,
     CONNECTIONS,
+    CONFIRMATIONS,
     FETCHES,
     AGREEMENT,
     RECEIPTS,

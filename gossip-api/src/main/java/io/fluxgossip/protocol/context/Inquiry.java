@@ -5,9 +5,7 @@ public enum Inquiry {
     /** Whether the member holds all that this node holds now, or newer writes. */
     MEMBER_HOLDS_OURS,
     /** Whether this node holds all that the member holds now, or newer writes. */
-    WE_HOLD_MEMBERS,
-    /** Whether the member holds all that this node holds now, and which other members it has found to hold that. */
-    COLLECTOR_CONFIRMS;
+    WE_HOLD_MEMBERS;
 
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_PER_MEMBER = 5;

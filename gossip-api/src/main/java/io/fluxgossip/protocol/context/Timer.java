@@ -56,10 +56,8 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         IDLE_CHECK,
         /** Repeats requests to a peer over the connection with this number. */
         RETRY,
-        /** Repeats unanswered requests for receipts. */
-        RECEIPT_RETRY,
-        /** Repeats unanswered requests of inquiries. The number is the time for which it was set. */
-        INQUIRY_RETRY
+        /** Runs the retries and time limits of confirmations. The number is the time for which it was set. */
+        CONFIRMATIONS
     }
 
     public static Timer of(Kind kind) {

@@ -90,7 +90,12 @@ public final class LackingWrites implements WriteTransfer {
     }
 
     @Override
-    public boolean tryStartExchange(NodeId peer, DigestRequest request) {
-        return syncs.tryRequest(peer, request);
+    public void compare(NodeId peer, OpenTopic topic) {
+        syncs.with(peer).wantDigest(topic.name());
+    }
+
+    @Override
+    public void fetchFromOrigin(OpenTopic topic, Version version) {
+        syncs.fetchFromOrigin(topic, version);
     }
 }

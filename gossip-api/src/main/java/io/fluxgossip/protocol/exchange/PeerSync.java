@@ -101,6 +101,7 @@ public final class PeerSync implements Conversation {
         final IncomingStreams streams = new IncomingStreams();
         final DigestMemory digests = new DigestMemory();
         final Set<String> closedAtPeer = new SparseSet<>();
+        final Set<String> wantedDigests = new SparseSet<>();
         final Alarm retry = new Alarm(context, Timer.of(Timer.Kind.RETRY, link.peer(), link.number()));
         final DivergenceChecks divergences;
 
@@ -163,6 +164,7 @@ public final class PeerSync implements Conversation {
      *   <li>the requests that follow from the answer just processed, so that its exchange is completed;
      *   <li>single writes that repair a divergence;
      *   <li>gaps that pushes or announcements of this peer have shown;
+     *   <li>digests for which a call waits;
      *   <li>topics that are due, for example because they were just opened.
      * </ol>
      *
@@ -177,6 +179,7 @@ public final class PeerSync implements Conversation {
             requestRepair();
         }
         requestGaps();
+        requestDigests();
         requestDueTopics();
     }
 
@@ -199,6 +202,25 @@ public final class PeerSync implements Conversation {
             context.count(Counter.GAP_PULLS, 1);
             gaps().onRequested();
             armRetry();
+        }
+    }
+
+    /** Asks for the peer's digest of a topic at the end of this input, together with other topics. */
+    void wantDigest(String topic) {
+        catchUp().wantedDigests.add(topic);
+        context.defer(FollowUp.FETCHES);
+    }
+
+    private void requestDigests() {
+        Set<String> wanted = catchUp().wantedDigests;
+        if (phase == Phase.IDLE && !wanted.isEmpty()) {
+            List<DigestRequest> all = wanted.stream()
+                    .map(topic -> topics.get(topic).compareRequestForDigest())
+                    .toList();
+            send(fitting(all, context.config().deltaBytes()), Summary.NONE);
+            List<String> requested = requests.stream().map(DigestRequest::topic).toList();
+            requested.forEach(wanted::remove);
+            dueTopics().onRequested(requested);
         }
     }
 
@@ -243,7 +265,7 @@ public final class PeerSync implements Conversation {
     }
 
     /** Returns the first requests that together fit into {@code maxBytes}, and at least the first one. */
-    static List<DigestRequest> fitting(List<DigestRequest> requests, int maxBytes) {
+    private static List<DigestRequest> fitting(List<DigestRequest> requests, int maxBytes) {
         int room = maxBytes;
         for (int count = 0; count < requests.size(); count++) {
             room -= WireSize.request(requests.get(count));
@@ -294,6 +316,10 @@ public final class PeerSync implements Conversation {
     /** Returns the requests that the next answer belongs to. */
     List<DigestRequest> requests() {
         return requests;
+    }
+
+    long sentMillis() {
+        return sentMillis;
     }
 
     /** Returns the time since the exchange in progress was sent; 0 if there is none. */
@@ -532,6 +558,7 @@ public final class PeerSync implements Conversation {
         }
         return catchUp == null
                 || (dueTopics().due().isEmpty()
+                        && catchUp.wantedDigests.isEmpty()
                         && !gaps().hasUnrequested()
                         && !streams().hasStateStreams()
                         && !divergences().isRepairing());
@@ -545,6 +572,7 @@ public final class PeerSync implements Conversation {
         if (catchUp != null) {
             dueTopics().forget(topic);
             catchUp.closedAtPeer.remove(topic);
+            catchUp.wantedDigests.remove(topic);
             streams().forget(topic);
             digests().forget(topic);
             divergences().forget(topic);

@@ -11,8 +11,6 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -98,7 +96,7 @@ public final class PeerSyncs implements PullRequests {
      * Requests a write that a caller waits for. The version may come from a client, so it is ignored unless a
      * member can have made it.
      */
-    public void fetchFromOrigin(OpenTopic topic, Version version) {
+    void fetchFromOrigin(OpenTopic topic, Version version) {
         NodeId member = version.origin();
         boolean isPossible = peers.contains(member)
                 && topic.mayWrite(member)
@@ -148,16 +146,6 @@ public final class PeerSyncs implements PullRequests {
     /** Makes a peer answer, for failure detection. */
     public void probe(NodeId peer) {
         PeerSync.of(peers.contains(peer) ? links.to(peer) : links.expect(peer)).probe();
-    }
-
-    /**
-     * Creates an exchange that the node sends and awaits by itself, outside the conversation with the peer. It contains
-     * as many of the requests as fit into one message.
-     */
-    public Message.Exchange detachedExchange(NodeId peer, List<DigestRequest> requests) {
-        List<DigestRequest> fitting =
-                PeerSync.fitting(requests, context.config().deltaBytes());
-        return new Message.Exchange(fitting, Summary.NONE, membership.updatesFor(peer));
     }
 
     // Cleaning up

@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.receipt.ReceiptDispatcher;
+import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class Receiver {
     private final Topics topics;
     private final ConnectionPool links;
     private final Membership membership;
-    private final ReceiptDispatcher receipts;
+    private final Confirmations receipts;
     private final PushReceiver pushes;
     private final ExchangeInitiator initiator;
     private final DivergenceRepairs repairs;
@@ -30,7 +30,7 @@ public final class Receiver {
             Topics topics,
             ConnectionPool links,
             Membership membership,
-            ReceiptDispatcher receipts,
+            Confirmations receipts,
             PushReceiver pushes,
             ExchangeInitiator initiator,
             DivergenceRepairs repairs) {
@@ -115,7 +115,7 @@ public final class Receiver {
         @Override
         public List<DigestRequest> answer(Message.Answer answer) {
             if (sync != null) {
-                receipts.onExchangeAnswered(peer, sync.requests(), answer);
+                receipts.onAnswerReceived(peer, sync.sentMillis(), sync.requests(), answer);
             }
             return initiator.onAnswer(peer, sync, answer);
         }

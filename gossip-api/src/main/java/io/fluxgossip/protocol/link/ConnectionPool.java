@@ -72,6 +72,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private final Alarm idleAlarm;
     private final Alarm expectedAlarm;
     private long lastNumber;
+    private int revision;
 
     /** @param conversations creates the conversation of each new link */
     public ConnectionPool(
@@ -110,6 +111,15 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /** Returns the link to a peer in any phase; null if there is none. */
     public @Nullable PeerLink find(NodeId peer) {
         return links.get(peer);
+    }
+
+    /** Returns a number that increases whenever a connection opens or closes. */
+    public int revision() {
+        return revision;
+    }
+
+    public boolean isKept(NodeId peer) {
+        return kept.contains(peer);
     }
 
     /** Returns whether no link has a message that is being sent, waits to be sent, or awaits an answer. */
@@ -191,6 +201,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
             context.count(Counter.CONNECTIONS_OPENED, 1);
         }
         phases.enter(link, Phase.UP);
+        revision++;
         link.onOpened(context.nowMillis());
         context.defer(FollowUp.CONNECTIONS);
         if (isKept(link)) {
@@ -264,6 +275,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     private void remove(PeerLink link) {
         links.remove(link.peer());
+        revision += link.isUp() ? 1 : 0;
         temporary.remove(link);
         unreached.remove(link);
         phases.remove(link);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushQueue {
 
-    /** Largest number of probes and acknowledgements that wait for one peer. */
-    private static final int MAX_URGENT = 64;
+    /** Largest number of probes, receipt requests and their answers that wait for one peer, which may be a relay. */
+    private static final int MAX_URGENT = 256;
 
     /** Largest number of repeated watermarks that are counted. Beyond it the counts begin again. */
     private static final int MAX_UNMOVED = 10_000;

@@ -154,7 +154,7 @@ final class MemberGossip {
         if (row != null && self != null) {
             // Not every version leaves observers out, so the reported size is used only if the tables differ.
             boolean areTablesEqual = memberUpdates.fingerprint() == fingerprint(self);
-            row.setReportedClusterSize(areTablesEqual ? table.clusterSize(self) : memberUpdates.size());
+            table.setReportedClusterSize(row, areTablesEqual ? table.clusterSize(self) : memberUpdates.size());
             row.setMismatchMillis(areTablesEqual ? 0 : context.nowMillis());
         }
     }

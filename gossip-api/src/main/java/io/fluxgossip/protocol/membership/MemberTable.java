@@ -36,6 +36,7 @@ final class MemberTable {
     private int presentCount;
     private int presentObserverCount;
     private int strangerCount;
+    private int revision;
 
     /** The state of one member, and what this node has observed of it. */
     static final class Row {
@@ -114,10 +115,6 @@ final class MemberTable {
             return mismatchMillis;
         }
 
-        void setReportedClusterSize(int members) {
-            reportedClusterSize = members;
-        }
-
         void setMismatchMillis(long atMillis) {
             mismatchMillis = atMillis;
         }
@@ -154,6 +151,22 @@ final class MemberTable {
 
     long fingerprint() {
         return fingerprint;
+    }
+
+    int revision() {
+        return revision;
+    }
+
+    /** Increases the revision, by which {@link Roster} reports changes. */
+    void markChanged() {
+        revision++;
+    }
+
+    void setReportedClusterSize(Row row, int size) {
+        if (row.reportedClusterSize != size) {
+            row.reportedClusterSize = size;
+            markChanged();
+        }
     }
 
     /** Returns the number of present members, without this node. */
@@ -351,6 +364,7 @@ final class MemberTable {
      * members are left out, so that nodes may forget them at different times.
      */
     private void addToTotals(MemberState memberState, int sign) {
+        markChanged();
         if (memberState.isPresent()) {
             presentCount += sign;
             presentObserverCount += memberState.isObserver() ? sign : 0;

@@ -45,6 +45,7 @@ public final class Membership {
     private final ProbeDetector probes;
     private final MemberGossip gossip;
     private final MemberRounds rounds;
+    private final Roster roster;
 
     public Membership(
             CoreContext context, Peers peers, KnownNodes nodes, PeerSelection selection, MemberMessenger messenger) {
@@ -55,6 +56,7 @@ public final class Membership {
         table = nodes.table();
         MemberUpdates updates = new MemberUpdates(context, table);
         local = new LocalMember(updates);
+        roster = new Roster(table, local, peers);
         heartbeats = new HeartbeatDetector(context, detection.interval().toMillis());
         changes = new MemberChanges(context, table, updates, heartbeats);
         suspicions = new Suspicions(context, table, changes);
@@ -76,6 +78,7 @@ public final class Membership {
     /** Publishes the first state of this node, and starts the periodic rounds. */
     public void join(MemberState self) {
         local.join(self);
+        roster.setFirst(!self.isJoining());
         rounds.start();
     }
 
@@ -95,9 +98,13 @@ public final class Membership {
         return self != null && self.isObserver();
     }
 
-    /** Publishes that this node has found a cluster, or begun one. */
-    public void markJoined() {
+    /** Publishes that this node has found a cluster, or else that it is the first of its own. */
+    public void markJoined(boolean isFirst) {
         local.markJoined();
+        table.markChanged();
+        if (isFirst) {
+            roster.setFirst(true);
+        }
     }
 
     /** Returns the state of another node that is up and has this node's name; null if none is known. */
@@ -105,10 +112,8 @@ public final class Membership {
         return gossip.namesake();
     }
 
-    /** Returns how many more present members peers report than this node knows; 1 before the first such report. */
-    public int unknownMemberCount() {
-        MemberState self = local.memberState();
-        return self == null ? 1 : table.unknownCount(self);
+    public Roster roster() {
+        return roster;
     }
 
     /** Marks this node as leaving, and publishes that if it belongs to a cluster. */
@@ -173,6 +178,7 @@ public final class Membership {
         }
         peers.set(view, context.nowMillis());
         peers.setObservers(peers.all().stream().filter(table::isObserver).collect(Collectors.toSet()));
+        roster.onPeersChanged();
         return true;
     }
 

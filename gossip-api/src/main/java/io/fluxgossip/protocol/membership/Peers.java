@@ -133,6 +133,10 @@ public final class Peers {
         hasLeft = test;
     }
 
+    public boolean hasLeft(NodeId node) {
+        return hasLeft.test(node);
+    }
+
     /** Whether a run of a node cannot return: it has left, or a later run is present, which may be this node. */
     public boolean hasEnded(NodeId node) {
         return hasLeft.test(node) || isLaterRun(self, node) || all.stream().anyMatch(peer -> isLaterRun(peer, node));

@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.message.HashedWrite;
@@ -12,6 +11,7 @@ import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +53,14 @@ final class KeyComparison {
     private KeyComparison() {}
 
     /** Returns the checksums of the page that begins at the position {@code from}. */
-    static KeyRanges createPage(Replica replica, long from) {
+    static KeyRanges createPage(OpenTopic topic, long from) {
+        Replica replica = topic.replica();
         long width = widthFor(KEYS_PER_RANGE, replica);
         int rangeCount = (int) Math.min(KeyRanges.MAX_RANGES, (KeyRanges.POSITIONS - from + width - 1) / width);
         KeyRanges layout = new KeyRanges(0, from, width, Collections.nCopies(rangeCount, 0L));
-        long[] sums = checksums(layout, replica.heldWrites().lastWritesBetween(from, layout.end()));
+        long[] sums = checksums(topic, layout, replica.heldWrites().lastWritesBetween(from, layout.end()));
         return new KeyRanges(
-                replica.fingerprint().state(),
+                topic.confirmableState(),
                 from,
                 width,
                 LongStream.of(sums).boxed().toList());
@@ -69,14 +71,15 @@ final class KeyComparison {
      * the checksums of the whole states are equal, all positions are reported as compared. Only the beginning of the
      * page is compared if this node has more than two pages of keys in it, or if the writes exceed {@code maxBytes}.
      */
-    static KeyFindings compare(Replica replica, KeyRanges theirs, int maxBytes) {
-        long replicaId = replica.writer().generation();
-        if (replica.fingerprint().state() == theirs.state()) {
+    static KeyFindings compare(OpenTopic topic, KeyRanges theirs, int maxBytes) {
+        Replica replica = topic.replica();
+        long replicaId = topic.replicaId();
+        if (topic.confirmableState() == theirs.state()) {
             return new KeyFindings(replicaId, Bytes.EMPTY, KeyRanges.POSITIONS, List.of());
         }
         long end = Math.min(theirs.end(), theirs.from() + widthFor(2 * KEYS_PER_PAGE, replica));
         List<HashedWrite> ours = replica.heldWrites().lastWritesBetween(theirs.from(), end);
-        long[] sums = checksums(theirs, ours);
+        long[] sums = checksums(topic, theirs, ours);
         BitSet differing = new BitSet();
         for (int range = 0; range < sums.length; range++) {
             differing.set(range, sums[range] != theirs.sums().get(range));
@@ -92,26 +95,27 @@ final class KeyComparison {
     }
 
     /**
-     * Returns this node's writes in the compared part of a page for whose keys the peer held an older write or none.
+     * Returns this node's writes in the compared part of a page that the peer lacked, or held without their value.
      */
     static List<HashedWrite> writesMissingAtPeer(Replica replica, KeyRanges page, KeyFindings findings) {
         BitSet differing = findings.marked();
         if (differing.isEmpty()) {
             return List.of();
         }
-        Map<Long, Version> theirVersions = new HashMap<>();
-        findings.writes().forEach(write -> theirVersions.put(write.keyHash(), write.version()));
+        Map<Long, HashedWrite> theirs = new HashMap<>();
+        findings.writes().forEach(write -> theirs.put(write.keyHash(), write));
         return replica
                 .heldWrites()
                 .lastWritesBetween(page.from(), Math.min(page.end(), findings.comparedUpTo()))
                 .stream()
                 .filter(write -> differing.get(page.indexOf(write.keyHash())))
-                .filter(write -> isNewer(write.version(), theirVersions.get(write.keyHash())))
+                .filter(write -> mayBeMissing(write, theirs.get(write.keyHash())))
                 .toList();
     }
 
-    private static boolean isNewer(Version ours, @Nullable Version theirs) {
-        return theirs == null || ours.compareTo(theirs) > 0;
+    private static boolean mayBeMissing(HashedWrite ours, @Nullable HashedWrite theirs) {
+        int order = theirs == null ? 1 : ours.version().compareTo(theirs.version());
+        return order > 0 || (order == 0 && Objects.requireNonNull(theirs).ended() && !ours.ended());
     }
 
     /**
@@ -147,14 +151,19 @@ final class KeyComparison {
         return KeyRanges.POSITIONS * keyCount / Math.max(keyCount, replica.entryCount());
     }
 
-    /** Returns, for each range, the sum of the hashes of the versions of the writes in it. */
-    private static long[] checksums(KeyRanges ranges, List<HashedWrite> writes) {
+    /**
+     * Returns, for each range, the sum of the hashes of the versions in it. A dropped value makes it match no other.
+     */
+    private static long[] checksums(OpenTopic topic, KeyRanges ranges, List<HashedWrite> writes) {
+        long saltOfDropped =
+                topic.confirmableState() - topic.replica().fingerprint().state();
         long[] sums = new long[ranges.sums().size()];
         Map<NodeId, Long> originHashes = new HashMap<>();
         for (HashedWrite write : writes) {
             long originHash = originHashes.computeIfAbsent(write.version().origin(), Hashing::hash);
-            sums[ranges.indexOf(write.keyHash())] +=
-                    Hashing.hash(originHash, write.version().timestamp());
+            sums[ranges.indexOf(write.keyHash())] += Hashing.hash(
+                            originHash, write.version().timestamp())
+                    + (saltOfDropped != 0 && topic.droppedValues().mayLack(write.version()) ? saltOfDropped : 0);
         }
         return sums;
     }

@@ -5,7 +5,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: the answer is {@link Receipt#HELD} only if each listed write, or a newer one of its key, is held.
  */
-public final class ReceiptResponder {
+final class ReceiptResponder {
 
     /** Maximum number of pending requests. A further one is answered but not kept; its sender repeats it. */
     private static final int MAX_PENDING_REQUESTS = 4_096;
@@ -56,23 +55,16 @@ public final class ReceiptResponder {
     /** The subject of a peer's request: the history of {@code origin}, or the whole state of that node. */
     private record Subject(NodeId peer, String topic, NodeId origin, boolean isWholeState) {}
 
-    public ReceiptResponder(CoreContext context, Topics topics, ConnectionPool links, Outbox outbox) {
+    ReceiptResponder(CoreContext context, Topics topics, ConnectionPool links, Outbox outbox) {
         this.context = context;
         this.topics = topics;
         this.links = links;
         this.outbox = outbox;
     }
 
-    /** Answers a request, and keeps it if some of its writes are not held yet. Collections are left to the node. */
+    /** Answers a request, and keeps it if some of its writes are not held yet.  */
     void onRequest(NodeId peer, ReceiptRequest request) {
-        OpenTopic topic = topics.find(request.topic());
-        boolean concernsCollection = request.offersToCollect() || request.collection() != 0;
-        if (concernsCollection && topic != null && topic.mayRead(peer)) {
-            context.add(new Effect.Asked(peer, request));
-            if (request.collection() != 0) {
-                return;
-            }
-        }
+
         PendingRequest received = new PendingRequest(peer, request);
         boolean isFinished = received.answerIfChanged();
         if (isFinished) {
@@ -213,15 +205,14 @@ public final class ReceiptResponder {
         private KeyFindings createFindings(OpenTopic topic, Receipt receipt) {
             KeyRanges ranges = request.ranges();
             if (ranges != null) {
-                return KeyComparison.compare(
-                        topic.replica(), ranges, KeyComparison.maxListBytes(context, links.up(peer)));
+                return KeyComparison.compare(topic, ranges, KeyComparison.maxListBytes(context, links.up(peer)));
             }
             BitSet missing = new BitSet();
             for (int i = 0; receipt != Receipt.HELD && i < request.writes().size(); i++) {
                 HashedWrite write = request.writes().get(i);
                 missing.set(i, !topic.holds(write) || !isKeyDurable(topic, write));
             }
-            return new KeyFindings(topic.writer().generation(), Bytes.wrap(missing.toByteArray()), 0, List.of());
+            return new KeyFindings(topic.replicaId(), Bytes.wrap(missing.toByteArray()), 0, List.of());
         }
     }
 }

@@ -4,26 +4,26 @@ import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
-import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RecentMap;
+import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * Numbers the requests that ask a member whether it holds certain writes, and delivers them, directly or through a
- * <i>relay</i>: a connected peer that forwards the request and its answers. With relays, {@link StateInquiries} can
- * query all members of a large cluster repeatedly without opening many connections, even if some pairs of nodes cannot
- * connect. This class implements both the requester's and the relay's side.
+ * Delivers the requests that ask a member whether it holds certain writes, directly or through a <i>relay</i>: a
+ * connected peer that forwards the request and its answers. So a node can ask all members of a large cluster repeatedly
+ * without opening connections, even if some pairs of nodes cannot connect. This class implements both sides.
  *
  * <pre>
  * requester --- request 7, target M ---&gt; relay --- request 31 ---&gt; member M
@@ -34,7 +34,7 @@ import java.util.TreeMap;
  * one on which answers are due, and no answer arrives. So a node whose connections are congested asks directly, and
  * opens none for others.
  */
-public final class ReceiptRouter {
+final class ReceiptRouter {
 
     /** Maximum number of forwarded requests that are remembered. */
     private static final int MAX_REMEMBERED = 4_096;
@@ -42,11 +42,15 @@ public final class ReceiptRouter {
     /** Every third attempt uses the route that is not preferred. After it, the next relay is tried. */
     private static final int ATTEMPTS_PER_CYCLE = 3;
 
-    private final CoreContext context;
-    private final Peers peers;
-    private final KnownNodes nodes;
+    /** Shortest time after which a member that has not answered is late. */
+    private static final long MIN_ANSWER_MILLIS = 200;
+
+    private final Confirmations parts;
     private final ConnectionPool links;
-    private final Outbox outbox;
+    private final RttEstimator roundTrips;
+
+    /** The questions of this node that may still be answered, by the number of their request. */
+    private final Map<Long, Question> open = new HashMap<>();
 
     /** The requests that this node has forwarded as a relay, by the new number that it gave them. */
     private final Map<Long, ForwardedRequest> forwarded = new RecentMap<>(MAX_REMEMBERED);
@@ -55,12 +59,10 @@ public final class ReceiptRouter {
 
     private record ForwardedRequest(NodeId requester, long originalNumber, NodeId target) {}
 
-    public ReceiptRouter(CoreContext context, Peers peers, KnownNodes nodes, ConnectionPool links, Outbox outbox) {
-        this.context = context;
-        this.peers = peers;
-        this.nodes = nodes;
-        this.links = links;
-        this.outbox = outbox;
+    ReceiptRouter(Confirmations parts, RttEstimator roundTrips) {
+        this.parts = parts;
+        this.links = parts.links;
+        this.roundTrips = roundTrips;
     }
 
     /** Allocates a number that is unique among all receipt requests that this node sends. */
@@ -68,42 +70,93 @@ public final class ReceiptRouter {
         return ++lastNumber;
     }
 
-    /**
-     * Sends a request for a member, and returns the peer to which it was sent: the member itself or a relay.
-     *
-     * @param attempt number of times that the request has already been sent without an answer
-     */
-    NodeId send(NodeId member, OpenTopic topic, ReceiptRequest request, int attempt) {
-        List<NodeId> relays = isDirect(member, attempt) ? List.of() : relaysTo(member, topic);
-        NodeId peer = relays.isEmpty() ? member : relays.get(attempt / ATTEMPTS_PER_CYCLE % relays.size());
-        outbox.send(peer, relays.isEmpty() ? request : request.routed(request.number(), member));
-        return peer;
+    /** Returns the time after which an answer is late. */
+    long answerMillis() {
+        return Math.max(MIN_ANSWER_MILLIS, roundTrips.timeoutMillis());
+    }
+
+    /** One request to one member. It keeps its number when it is repeated, so that a slow answer is still accepted. */
+    final class Question {
+        final ReceiptRequest request;
+
+        /** The peers to which the request was sent: the member, or relays. */
+        final Set<NodeId> sentTo = new HashSet<>();
+
+        /** The latest answer; {@code NO_ANSWER} before the first. A member that lacks writes answers again. */
+        Receipt receipt = Receipt.NO_ANSWER;
+
+        int attempts;
+        private final NodeId member;
+        private final OpenTopic topic;
+        private final Consumer<ReceiptAnswer> onAnswer;
+
+        Question(NodeId member, OpenTopic topic, ReceiptRequest request, Consumer<ReceiptAnswer> onAnswer) {
+            this.member = member;
+            this.topic = topic;
+            this.request = request;
+            this.onAnswer = onAnswer;
+            open.put(request.number(), this);
+        }
+
+        void send() {
+            NodeId peer = routeTo(member, topic, attempts);
+            onSentTo(peer);
+            parts.outbox.send(peer, peer.equals(member) ? request : request.routed(request.number(), member));
+        }
+
+        void onSentTo(NodeId peer) {
+            attempts++;
+            sentTo.add(peer);
+        }
+
+        private void receive(NodeId peer, ReceiptAnswer answer) {
+            parts.nodes.baselines().onReceiptAnswer(peer, member, answer);
+            if (answer.relayed() || peer.equals(member)) {
+                receipt = answer.receipt();
+                onAnswer.accept(answer);
+            } else {
+                // The peer does not relay, and has answered for itself.
+                sentTo.remove(peer);
+                attempts--;
+                send();
+            }
+        }
+
+        /** Ignores further answers. */
+        void close() {
+            open.remove(request.number());
+        }
     }
 
     /**
-     * Whether this attempt goes straight to the member. That is preferred if the member is connected, or if this node
-     * may keep connections to all members and is not dialling this one yet. Retries use both routes, since either may
-     * be broken without this node knowing.
+     * Returns the member or a relay. The member is preferred if it is connected, or if this node may keep connections
+     * to all members and is not dialling this one yet. Retries use both routes, since either may be broken unnoticed.
+     *
+     * @param attempt number of times that the request has been sent without an answer
      */
-    private boolean isDirect(NodeId member, int attempt) {
-        boolean mayDial = peers.size() <= context.config().maxLinks() && links.find(member) == null;
+    NodeId routeTo(NodeId member, OpenTopic topic, int attempt) {
+        boolean mayDial =
+                parts.roster.present().size() <= parts.context.config().maxLinks() && links.find(member) == null;
         boolean prefersDirect = links.isConnected(member) || mayDial || links.isCongested();
         boolean triesOtherRoute = (attempt + 1) % ATTEMPTS_PER_CYCLE == 0;
-        return prefersDirect != triesOtherRoute;
+        List<NodeId> relays = prefersDirect == triesOtherRoute ? relaysTo(member, topic) : List.of();
+        return relays.isEmpty() ? member : relays.get(attempt / ATTEMPTS_PER_CYCLE % relays.size());
     }
 
     /**
      * Returns the peers that can be relays for a member, the preferred one first. All nodes rank them in the same order
-     * (rendezvous hashing), so that few relays need a connection to the member.
+     * (rendezvous hashing), so that few relays need a connection to the member. A relay must have the right to write,
+     * since the member would otherwise answer that its missing writes are forbidden.
      */
     private List<NodeId> relaysTo(NodeId member, OpenTopic topic) {
         long memberHash = Hashing.hash(member);
         NavigableMap<Long, NodeId> ranked = new TreeMap<>();
-        for (NodeId peer : peers.all()) {
-            boolean canRelay = links.isConnected(peer)
-                    && !peer.equals(member)
-                    && nodes.capabilitiesOf(peer).relays();
-            if (canRelay && topic.mayRead(peer)) {
+        for (PeerLink link : links.up()) {
+            NodeId peer = link.peer();
+            boolean canRelay = !peer.equals(member)
+                    && parts.roster.isAlive(peer)
+                    && parts.nodes.capabilitiesOf(peer).relays();
+            if (canRelay && topic.mayWrite(peer)) {
                 ranked.put(Hashing.hash(memberHash, Hashing.hash(peer)), peer);
             }
         }
@@ -113,7 +166,7 @@ public final class ReceiptRouter {
     /** Sends an answer to the peer from which its request has arrived, unless that connection has closed. */
     void answer(NodeId peer, ReceiptAnswer answer) {
         if (links.isConnected(peer)) {
-            outbox.send(peer, answer);
+            parts.outbox.send(peer, answer);
         }
     }
 
@@ -121,32 +174,35 @@ public final class ReceiptRouter {
     void forwardRequest(NodeId requester, NodeId target, ReceiptRequest request) {
         boolean hasRoom = links.find(target) != null || !links.isCongested();
         if (hasRoom
-                && peers.contains(target)
+                && parts.roster.present().contains(target)
                 && mayRead(requester, request.topic())
                 && mayRead(target, request.topic())) {
             long number = nextNumber();
             forwarded.put(number, new ForwardedRequest(requester, request.number(), target));
-            outbox.send(target, request.routed(number, null));
+            parts.outbox.send(target, request.routed(number, null));
         }
     }
 
     private boolean mayRead(NodeId node, String topic) {
-        return context.config().access(node, topic) != Rights.Access.NONE;
+        return parts.context.config().access(node, topic) != Rights.Access.NONE;
     }
 
     /**
-     * Passes an answer on to the requester if it belongs to a request that this node has forwarded. The request is
-     * remembered until the answer is {@link Receipt#HELD}, since further answers follow until then. Called with every
-     * answer, since its connection may then be closed.
+     * Passes an answer to its question, or on to the requester if this node has forwarded the request. That is
+     * remembered until the answer is {@link Receipt#HELD}, since further answers follow until then.
      */
     void onAnswer(NodeId peer, ReceiptAnswer answer) {
         PeerLink link = links.up(peer);
         if (link != null && !answer.relayed()) {
             link.pushes().onQuestionAnswered();
         }
+        Question question = open.get(answer.number());
+        if (question != null && question.sentTo.contains(peer)) {
+            question.receive(peer, answer);
+        }
         ForwardedRequest request = forwarded.get(answer.number());
         if (request != null && request.target().equals(peer) && links.isConnected(request.requester())) {
-            outbox.send(
+            parts.outbox.send(
                     request.requester(),
                     new ReceiptAnswer(
                             request.originalNumber(),

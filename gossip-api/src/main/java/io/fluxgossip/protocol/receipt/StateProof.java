@@ -58,7 +58,9 @@ final class StateProof {
     /** True if the member must hold the writes of this node; false if this node must hold those of the member. */
     private final boolean isMemberTarget;
 
-    /** Whether the proof ends with a request for a collection, after the member has confirmed all writes. */
+    /**
+     * Whether the member is a {@link Collector}. Its round is the last step if it is the target, and else the first.
+     */
     private final boolean needsCollection;
 
     /** The id of that request; 0 until the running proof has created it. */
@@ -68,7 +70,7 @@ final class StateProof {
     private boolean isCollectionAnswered;
 
     /**
-     * Identifies the member's replica to which the evidence applies; it changes when the member reopens the topic.
+     * Identifies the member's replica to which the evidence applies; see {@link OpenTopic#replicaId}.
      * {@link #NONE} until an answer has contained it.
      */
     private long memberReplicaId = NONE;
@@ -99,13 +101,18 @@ final class StateProof {
     /** The digest of this node when the last proof by watermarks began, if the member is the target. */
     private Digest digestAtBegin = Digest.EMPTY;
 
-    StateProof(NodeId self, OpenTopic topic, Inquiry direction) {
+    StateProof(NodeId self, OpenTopic topic, Inquiry direction, boolean needsCollection) {
         this.self = self;
         this.topic = topic;
         this.replica = topic.replica();
-        this.isMemberTarget = direction != Inquiry.WE_HOLD_MEMBERS;
-        this.needsCollection = direction == Inquiry.COLLECTOR_CONFIRMS;
+        this.isMemberTarget = direction == Inquiry.MEMBER_HOLDS_OURS;
+        this.needsCollection = needsCollection;
         this.usesWatermarks = replica.holdsEvents();
+    }
+
+    /** Returns the direction of the inquiry that a request for a collection asks for. */
+    static Inquiry directionOfCollection(ReceiptRequest request) {
+        return request.offersToCollect() ? Inquiry.WE_HOLD_MEMBERS : Inquiry.MEMBER_HOLDS_OURS;
     }
 
     /**
@@ -153,36 +160,24 @@ final class StateProof {
         return usesWatermarks;
     }
 
-    /** Begins again as a proof by watermarks, since the member cannot compare keys. */
+    /** Makes later proofs use watermarks, since the member cannot compare keys. */
     void switchToWatermarks() {
         usesWatermarks = true;
-        restart();
     }
 
     boolean isComplete() {
-        return needsCollection ? isCollectionAnswered : areWritesConfirmed();
+        return areWritesConfirmed() && !isCollecting();
     }
 
     /** Whether the next step is to request a collection, or to wait for it. */
     boolean isCollecting() {
-        return needsCollection && areWritesConfirmed();
+        return needsCollection && !isCollectionAnswered && (!isMemberTarget || areWritesConfirmed());
     }
 
     /** Returns the result of the collection; null if there is none. */
     @Nullable
     MemberReceipts collected() {
         return collected;
-    }
-
-    /**
-     * Takes over the result of a complete proof with a collector that has confirmed this member, so that the next proof
-     * does not list the writes from before that one again. Must not be called while a proof runs. A member that has
-     * reopened the topic is still recognized by its replica.
-     */
-    void skipWritesProvenBy(StateProof other) {
-        if (memberReplicaId != NONE && writeLogPosition != NONE) {
-            writeLogPosition = Math.max(writeLogPosition, other.writeLogPosition);
-        }
     }
 
     private boolean areWritesConfirmed() {
@@ -221,15 +216,16 @@ final class StateProof {
             if (collectionId == 0) {
                 collectionId = number;
             }
-            return new ReceiptRequest(number, topic.name(), self, 0, List.of(), null, null, false, collectionId);
+            return new ReceiptRequest(
+                    number, topic.name(), self, 0, List.of(), null, null, !isMemberTarget, collectionId);
         }
-        boolean offersToCollect = isMemberTarget && !needsCollection && !usesWatermarks;
+
         if (isComparing()) {
             // The first request contains only the checksum of the whole state, which is enough if both are equal.
             KeyRanges ranges = memberReplicaId == NONE
-                    ? new KeyRanges(replica.fingerprint().state(), 0, 1, List.of())
-                    : KeyComparison.createPage(replica, comparedUpTo);
-            return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null, offersToCollect, 0);
+                    ? new KeyRanges(topic.confirmableState(), 0, 1, List.of())
+                    : KeyComparison.createPage(topic, comparedUpTo);
+            return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null);
         }
         if (isMemberTarget && isRetry) {
             removeWritesNoLongerHeld();
@@ -242,7 +238,7 @@ final class StateProof {
         if (!isMemberTarget) {
             writes = writes.stream().map(StateProof::withoutEndedFlag).toList();
         }
-        return new ReceiptRequest(number, topic.name(), self, 0, writes, null, null, offersToCollect, 0);
+        return new ReceiptRequest(number, topic.name(), self, 0, writes, null, null);
     }
 
     /**
@@ -265,7 +261,7 @@ final class StateProof {
         }
     }
 
-    /** Returns whether an answer shows that the member has reopened the topic, and has lost what it has confirmed. */
+    /** Returns whether an answer shows that the member may have lost what it has confirmed. */
     boolean isFromAnotherReplica(ReceiptAnswer answer) {
         KeyFindings findings = answer.keys();
         return findings != null && memberReplicaId != NONE && memberReplicaId != findings.replica();
@@ -279,9 +275,10 @@ final class StateProof {
         }
 
         hasAnswer = true;
-        if (answer.receipt() == Receipt.HELD) {
-            isCollectionAnswered = request.collection() != 0;
+        if (answer.receipt() == Receipt.HELD && request.collection() != 0) {
+            isCollectionAnswered = true;
             collected = answer.collected();
+        } else if (answer.receipt() == Receipt.HELD) {
             missingWatermarks.remove(request.origin(), request.upTo());
         }
         if (findings != null) {

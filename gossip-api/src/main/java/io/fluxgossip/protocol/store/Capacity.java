@@ -7,6 +7,7 @@ import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.message.Occupancy;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ public final class Capacity {
     private final boolean holdsEvents;
     private Limits limits;
 
-    private boolean isCatchingUp;
+    private boolean isPartial;
     private Predicate<Entry> replacesOtherEntries = entry -> false;
 
     // The received entries that were refused since the last call of forgetRefused: the limits that they exceeded, the
@@ -75,11 +76,10 @@ public final class Capacity {
     }
 
     /**
-     * Sets whether this node is fetching what the members hold. New keys may then use the part of the heap budget that
-     * is reserved for existing ones, since on a member with the same budget they may have grown into it.
+     * Sets whether the node may hold a part of the topic, so that received entries need not fit as on an equal node.
      */
-    public void setCatchingUp(boolean catchingUp) {
-        isCatchingUp = catchingUp;
+    public void setPartial(boolean partial) {
+        isPartial = partial;
     }
 
     // Does it fit?
@@ -107,19 +107,19 @@ public final class Capacity {
     }
 
     public boolean fits(Need need) {
-        return exceededBy(need.keys(), need.bytes(), need.heapBytes()) == null;
+        return exceededBy(need.keys(), need.bytes(), need.heapBytes(), /* isReceived= */ false) == null;
     }
 
     /** Returns the limit that a value would exceed; null if it fits. The key is only looked up near a limit. */
-    private @Nullable Limit exceededBy(Bytes key, int payloadBytes) {
-        if (exceededBy(1, payloadBytes, keyIndex.heapAccount().estimateHeapBytes(payloadBytes)) == null) {
+    private @Nullable Limit exceededBy(Bytes key, int payloadBytes, boolean isReceived) {
+        if (exceededBy(1, payloadBytes, keyIndex.heapAccount().estimateHeapBytes(payloadBytes), isReceived) == null) {
             return null;
         }
         Need need = needOf(key, payloadBytes);
-        return exceededBy(need.keys(), need.bytes(), need.heapBytes());
+        return exceededBy(need.keys(), need.bytes(), need.heapBytes(), isReceived);
     }
 
-    private @Nullable Limit exceededBy(long keys, long bytes, long heapBytes) {
+    private @Nullable Limit exceededBy(long keys, long bytes, long heapBytes, boolean isReceived) {
         if (keys > 0 && valueCount() + keys > limits.maxKeys()) {
             return Limit.MAX_KEYS;
         }
@@ -127,8 +127,11 @@ public final class Capacity {
         if (bytes > 0 && keyIndex.bytes() + bytes > usableBytes) {
             return Limit.MAX_BYTES;
         }
-        boolean mayUseReserve = keys == 0 || isCatchingUp;
-        return heapBytes > 0 && !keyIndex.heapAccount().fits(heapBytes, mayUseReserve) ? Limit.HEAP_BUDGET : null;
+        HeapBudget.Account heap = keyIndex.heapAccount();
+        boolean fits = heapBytes <= 0
+                || heap.fits(heapBytes, /* mayUseReserve= */ keys == 0)
+                || (isReceived && !isPartial && !holdsEvents && heap.fitsInSomeOrder(heapBytes));
+        return fits ? null : Limit.HEAP_BUDGET;
     }
 
     private int valueCount() {
@@ -163,7 +166,7 @@ public final class Capacity {
         if (isTooLarge(payloadBytes)) {
             throw WriteRefusedException.entryTooLarge(topic, payloadBytes, limits.maxEntryBytes());
         }
-        Limit limit = write.needsRoom() ? exceededBy(write.key(), payloadBytes) : null;
+        Limit limit = write.needsRoom() ? exceededBy(write.key(), payloadBytes, /* isReceived= */ false) : null;
         if (limit != null) {
             throw switch (limit) {
                 case MAX_KEYS -> WriteRefusedException.topicFull(topic, limits.maxKeys());
@@ -185,7 +188,7 @@ public final class Capacity {
 
     /** Returns whether there is room for a received value, and records it as refused otherwise. */
     boolean admit(Entry entry) {
-        Limit limit = exceededBy(entry.key(), entry.payloadBytes());
+        Limit limit = exceededBy(entry.key(), entry.payloadBytes(), /* isReceived= */ true);
         if (limit == null || isAdmittedAsReplacement(entry)) {
             return true;
         }
@@ -233,7 +236,10 @@ public final class Capacity {
 
     /** Returns whether there is room for this number of entries like the smallest refused one. */
     public boolean hasRoomForRefused(long count) {
-        return Stream.of(smallestNewKey, smallestGrowth).anyMatch(need -> need != null && fits(need.times(count)));
+        return Stream.of(smallestNewKey, smallestGrowth)
+                .filter(Objects::nonNull)
+                .map(need -> need.times(count))
+                .anyMatch(all -> exceededBy(all.keys(), all.bytes(), all.heapBytes(), /* isReceived= */ true) == null);
     }
 
     /** Names each limit that has caused a refusal, with its value and its setting. */

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A larger topic may use half of the reserve for keys that already exist, and none of it for new keys.
  *   <li>A larger event topic must also leave that reserve free within half of the budget, counting all events.
  * </ul>
+ *
+ * <p>These rules depend on the order of the writes. So received entries also fit if a node with this budget could have
+ * accepted them in another order.
  */
 public final class HeapBudget {
 
@@ -67,6 +70,9 @@ public final class HeapBudget {
 
     /** The part of {@link #usedBytes} that event topics take. */
     private final AtomicLong eventBytes = new AtomicLong();
+
+    /** The part of {@link #usedBytes} that small topics take. */
+    private final AtomicLong smallTopicBytes = new AtomicLong();
 
     /** Creates a budget that counts alike in every JVM. */
     public HeapBudget(long maxBytes) {
@@ -174,7 +180,11 @@ public final class HeapBudget {
 
         private void add(long bytes) {
             if (bytes != 0) {
+                long smallBefore = ifSmall(topicBytes);
                 topicBytes += bytes;
+                if (ifSmall(topicBytes) != smallBefore) {
+                    smallTopicBytes.addAndGet(ifSmall(topicBytes) - smallBefore);
+                }
                 usedBytes.addAndGet(bytes);
                 if (holdsEvents) {
                     eventBytes.addAndGet(bytes);
@@ -196,6 +206,22 @@ public final class HeapBudget {
             long keptFree = maxBytes / RESERVE_DIVISOR / (mayUseReserve ? 2 : 1);
             boolean fitsBudget = usedBytes.get() + additionalBytes <= maxBytes - keptFree;
             return fitsBudget && (!holdsEvents || eventBytes.get() + additionalBytes <= maxBytes / 2 - keptFree);
+        }
+
+        /** Returns whether the topic could grow by this much if all small topics had been written last. */
+        boolean fitsInSomeOrder(long additionalBytes) {
+            long total = usedBytes.get() + additionalBytes - chargedAfterCheck();
+            long small = smallTopicBytes.get() - ifSmall(topicBytes) + ifSmall(topicBytes + additionalBytes);
+            return total <= maxBytes && total - small <= bytesForLargeTopics();
+        }
+
+        private long ifSmall(long bytes) {
+            return bytes - chargedAfterCheck() <= maxBytes / SMALL_TOPIC_DIVISOR ? bytes : 0;
+        }
+
+        /** Returns the most by which the last write that a node accepts can exceed a limit. */
+        private long chargedAfterCheck() {
+            return scaled(LEASE_BYTES + MERGED_KEY_BYTES);
         }
 
         /** Returns whether the topic could not grow to twice its size. */

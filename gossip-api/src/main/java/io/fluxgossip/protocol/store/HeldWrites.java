@@ -37,22 +37,41 @@ public final class HeldWrites {
     public @Nullable HashedWrite lastWriteOf(long keyHash) {
         Entry entry = keyIndex.entries().findByKeyHash(keyHash);
         if (entry != null) {
-            return new HashedWrite(keyHash, entry.version(), entry.isTombstone());
+            return new HashedWrite(keyHash, entry.version(), !entry.isShown());
         }
         Version delete = keyIndex.dormantVersionOf(keyHash);
         return delete == null ? null : new HashedWrite(keyHash, delete, /* ended= */ true);
     }
 
     /**
-     * Returns whether this write or a newer one to its key is held. If nothing is held of the key, the result is true
-     * if the key has no value on the sender either, and the write is old enough to have been purged here.
+     * Returns whether this write or a newer one to its key is held. If the key has no visible value on the sender, it
+     * is enough that the value was dropped here, or that the write is old enough to have been purged.
      */
     public boolean holds(HashedWrite write) {
         HashedWrite last = lastWriteOf(write.keyHash());
-        return last == null
-                ? write.ended()
-                        && write.version().timestamp() <= keyIndex.gcWatermark().timestamp()
-                : last.version().compareTo(write.version()) >= 0;
+        if (last == null) {
+            return write.ended()
+                    && write.version().timestamp() <= keyIndex.gcWatermark().timestamp();
+        }
+        int order = last.version().compareTo(write.version());
+        return order > 0 || (order == 0 && (write.ended() || !last.ended() || !mayHaveDropped(last.version())));
+    }
+
+    /** Whether this write is held as a tombstone that may stand for an owned value which was dropped. */
+    public boolean mayHaveDropped(Version version) {
+        History history = keyIndex.histories().listed().get(version.origin());
+        long timestamp = version.timestamp();
+        if (history == null || timestamp <= history.droppedAfter() || timestamp > history.droppedUpTo()) {
+            return false;
+        }
+        Entry entry = history.find(timestamp);
+        return entry == null ? history.contains(timestamp) : entry.isTombstone() && entry.isOwned();
+    }
+
+    /** Returns the highest timestamp of an origin that is held or covered by the watermark. */
+    public long lastTimestampOf(NodeId origin) {
+        History history = keyIndex.histories().forSending(origin);
+        return history == null ? 0 : Math.max(history.knownUpTo(), history.lastTimestampUpTo(Long.MAX_VALUE));
     }
 
     /**
@@ -87,7 +106,7 @@ public final class HeldWrites {
 
     /**
      * Returns a write in the form in which a member is asked whether it holds it. The write is marked as ended if its
-     * key has no value on this node.
+     * key has no visible value on this node.
      */
     public HashedWrite toHashedWrite(long keyHash, Version version) {
         HashedWrite last = lastWriteOf(keyHash);
@@ -105,7 +124,7 @@ public final class HeldWrites {
         keyIndex.entries().forEachInOverlappingPages(from, to, entry -> {
             long keyHash = entry.key().longHash();
             if (isInRange.test(keyHash)) {
-                writes.add(new HashedWrite(keyHash, entry.version(), entry.isTombstone()));
+                writes.add(new HashedWrite(keyHash, entry.version(), !entry.isShown()));
             }
         });
         keyIndex.deletedKeys().forEachInOverlappingShards(from, to, keyHash -> {

@@ -191,6 +191,7 @@ final class KeyIndex {
             return put(entry, history);
         }
         replace(entry);
+        writtenKeys.add(entry.key().longHash());
         return Update.of(entry, tombstone);
     }
 

@@ -1,7 +1,9 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Timer;
@@ -38,6 +40,26 @@ public final class DroppedValues {
         return replica.histories().values().stream()
                 .filter(history -> history.hasDroppedValues()
                         && peers.contains(history.origin().life()));
+    }
+
+    /** Whether values of a present owner may be missing. */
+    public boolean areDue() {
+        return alarm.isArmed() && due().findAny().isPresent();
+    }
+
+    /** Returns a small hash of the owners whose values may be missing; 0 if there are none. */
+    int hashOfDue() {
+        return alarm.isArmed()
+                ? due().mapToInt(history -> 1 + (char) Hashing.hash(history.origin()))
+                        .sum()
+                : 0;
+    }
+
+    /** Whether this write may be a value of a present owner that is held without the value. */
+    public boolean mayLack(Version version) {
+        return alarm.isArmed()
+                && peers.contains(version.origin().life())
+                && replica.heldWrites().mayHaveDropped(version);
     }
 
     /** Schedules the fetching if an owner with dropped values is present. */

@@ -96,6 +96,9 @@ public final class OpenTopic {
      */
     private final Map<Bytes, Long> leaseEndsSinceClockStep = new LinkedHashMap<>();
 
+    /** Runs after the next change; null if nothing waits for one. */
+    private @Nullable Runnable changeWaiter;
+
     private Mode mode;
 
     /** When the mode was last switched, if that switch was for this node alone; 0 otherwise. */
@@ -125,6 +128,7 @@ public final class OpenTopic {
         excludeUnauthorized(peers.all());
         recipients.setSubsetOf(peers, excludedPeers);
         replica.setMembers(new Members());
+        replica.capacity().setPartial(config.isPartial());
         if (config.isDurable()) {
             replica.assumeUnknownDeletes();
             tombstones.assumeMissedDeletes();
@@ -187,7 +191,7 @@ public final class OpenTopic {
             return events.hasReceived(write.version());
         }
         return write.keyHash() == HashedWrite.UNKNOWN_KEY
-                ? replica.containsVersion(write.version())
+                ? replica.containsVersion(write.version()) && !droppedValues.mayLack(write.version())
                 : replica.heldWrites().holds(write);
     }
 
@@ -198,13 +202,25 @@ public final class OpenTopic {
             return Receipt.FORBIDDEN;
         }
         boolean isMissedEvent = events != null && replica.watermark(version.origin()) >= version.timestamp();
-        if (isMissedEvent || replica.heldWrites().hasRefused(write)) {
+        boolean isDroppedForGood =
+                droppedValues.mayLack(version) && replica.capacity().hasRefusedForRoom();
+        if (isMissedEvent || isDroppedForGood || replica.heldWrites().hasRefused(write)) {
             return Receipt.FULL;
         }
         if (version.timestamp() > context.maxTimestamp()) {
             return Receipt.FUTURE;
         }
         return replica.hasGap(version.origin()) ? Receipt.GAP : Receipt.BEHIND;
+    }
+
+    /** Returns the sum of the state for inquiries. It equals that of no other node while dropped values are due. */
+    public long confirmableState() {
+        return replica.fingerprint().state() + (droppedValues.areDue() ? Hashing.hash(context.self()) : 0);
+    }
+
+    /** Identifies what confirmations apply to. It changes when the topic is reopened, or dropped values become due. */
+    public long replicaId() {
+        return writer().generation() + droppedValues.hashOfDue();
     }
 
     /** Updates recipients, owners and tombstones after members have joined or departed. */
@@ -423,11 +439,25 @@ public final class OpenTopic {
 
     // Changes
 
+    /** Sets the task that runs once, when the replica has next applied or refused entries. */
+    public void onNextChange(Runnable task) {
+        changeWaiter = task;
+    }
+
+    /** Whether owned values are still to be hidden or shown after a change of the members. */
+    public boolean isUpdatingOwnedValues() {
+        return owned.hasDueKeys();
+    }
+
     /**
      * Passes updates of the replica to the journal, schedules their expiry and purging, and schedules a check for room
      * if entries were refused.
      */
     public void onUpdates(List<Update> updates) {
+        if (changeWaiter != null) {
+            changeWaiter.run();
+            changeWaiter = null;
+        }
         if (context.physicalClock().isStepUndecided()) {
             updates.forEach(this::trackLeaseSinceClockStep);
         }

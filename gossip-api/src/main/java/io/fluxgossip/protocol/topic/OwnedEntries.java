@@ -112,6 +112,10 @@ final class OwnedEntries {
                 dueKeys.addAll(owner.keys);
             }
         });
+        return hasDueKeys();
+    }
+
+    boolean hasDueKeys() {
         return !dueKeys.isEmpty();
     }
 
@@ -204,10 +208,10 @@ final class OwnedEntries {
     /** Expires, hides or shows a value, so that it matches the status of its owner. */
     private void reconcile(Entry entry, Owner owner, List<Update> updates) {
         NodeId ownerId = entry.origin().life();
-        if (!owner.isPresent && peers.hasEnded(ownerId)) {
+        if (!owner.isPresent && peers.hasLeft(ownerId)) {
             updates.add(replica.replace(entry, entry.orphaned(true).over()));
         } else if (mustExpire(ownerId, owner)) {
-            updates.add(replica.drop(entry));
+            updates.add(replica.drop(entry)); // Even a run that seems replaced may be up, if its clock was set back.
         } else if (entry.isShown() != owner.isPresent) {
             updates.add(replica.replace(entry, entry.orphaned(!owner.isPresent)));
         }

@@ -19,6 +19,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Summary;
+import io.fluxgossip.protocol.receipt.Goal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +77,10 @@ class RoundsTest {
     @Test
     void roundOverSeveralTopicsSendsOnlyASummary() {
         write(pair.coreA, "t");
-        pair.deliverAll(TwoCores.asks(pair.coreA.compare(pair.now, "t")).stream()
+        pair.deliverAll(TwoCores.asks(pair.coreA.await(pair.now, 1, Goal.handover("t", Goal.NEVER_LATE))).stream()
                 .map(Effect.class::cast)
                 .toList());
+        pair.coreA.cancel(pair.now, 1);
         Message.Exchange round = round();
         assertThat(round.requests()).isEmpty();
         assertThat(round.summary()).isNotEqualTo(Summary.NONE);

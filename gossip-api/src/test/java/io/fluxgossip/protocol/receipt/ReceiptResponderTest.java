@@ -7,8 +7,10 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.message.Message;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A node answers a receipt request at once with its current status, and again when it holds the write. */
@@ -73,7 +75,10 @@ class ReceiptResponderTest {
         Message.ReceiptRequest question = sent(cores.coreA.ready(TwoCores.NOW, cores.b), Message.ReceiptRequest.class);
         Message.ReceiptAnswer answer = sent(cores.receiveAtB(question), Message.ReceiptAnswer.class);
         assertThat(cores.coreA.receive(TwoCores.NOW, cores.b, answer))
-                .containsExactly(received(end(first), Receipt.HELD), received(end(second), Receipt.BEHIND));
+                .filteredOn(Effect.Progress.class::isInstance)
+                .containsExactly(
+                        progress(first, WaitStatus.MET, Receipt.HELD),
+                        progress(second, WaitStatus.ASKING, Receipt.BEHIND));
     }
 
     @Test
@@ -85,12 +90,15 @@ class ReceiptResponderTest {
     }
 
     private List<Effect> seek(Message.Push push) {
-        return cores.coreA.requestReceipts(
-                TwoCores.NOW, TwoCores.TOPIC, new Version(end(push), cores.a), List.of(cores.b));
+        return cores.coreA.await(
+                TwoCores.NOW,
+                end(push),
+                Goal.holders(TwoCores.TOPIC, new Version(end(push), cores.a), Quorum.ALL, null)
+                        .withEachChange());
     }
 
-    private Effect received(long upTo, Receipt receipt) {
-        return new Effect.Received(cores.b, TwoCores.TOPIC, new Version(upTo, cores.a), receipt);
+    private Effect progress(Message.Push push, WaitStatus status, Receipt receipt) {
+        return new Effect.Progress(end(push), status, false, Map.of(cores.b, receipt), List.of());
     }
 
     private static <T> T sent(List<Effect> effects, Class<T> type) {

@@ -199,28 +199,27 @@ class OwnersStormTest {
          * that they are superseded.
          */
         @Override
-        public void received(NodeView node, Effect.Received received) {
-            if (received.receipt() != Receipt.HELD) {
+        public void received(NodeView node, NodeId holder, Version version, Receipt receipt) {
+            if (receipt != Receipt.HELD) {
                 return;
             }
-            SimulatedNode member = Objects.requireNonNull(nodesById.get(received.member()));
+            SimulatedNode member = Objects.requireNonNull(nodesById.get(holder));
             for (Entry write : newest.values()) {
-                if (write.origin().equals(received.version().origin())
-                        && write.timestamp() <= received.version().timestamp()) {
+                if (write.origin().equals(version.origin()) && write.timestamp() <= version.timestamp()) {
                     Entry held = member.replica(TOPIC).get(write.key());
                     boolean isHeld = held != null && held.version().compareTo(write.version()) >= 0;
                     check(
                             isHeld || (held == null && (write.isTombstone() || write.isOwned())),
                             node,
                             "who is said to hold a write holds it",
-                            received + " " + write + ", " + held);
+                            holder + " holds " + version + ": " + write + ", " + held);
                 }
             }
             Entry last = newest.values().stream()
                     .filter(entry -> entry.origin().equals(node.id()))
                     .reduce(null, (one, next) -> next.supersedes(one) ? next : one);
-            if (last == null || received.version().timestamp() >= last.timestamp()) {
-                missing.getOrDefault(node.id(), new HashSet<>()).remove(received.member());
+            if (last == null || version.timestamp() >= last.timestamp()) {
+                missing.getOrDefault(node.id(), new HashSet<>()).remove(holder);
             }
         }
 

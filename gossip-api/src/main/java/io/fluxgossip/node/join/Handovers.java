@@ -1,0 +1,78 @@
+package io.fluxgossip.node.join;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Waits;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.receipt.Goal;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
+
+/**
+ * Lets the core wait until the other members hold what this node holds, before the node leaves or closes a topic. A
+ * handover that runs out of time does not fail: it emits a description of what is missing, and the caller decides.
+ */
+public final class Handovers {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    // The default limits: without progress, and in all
+    private static final long IDLE_MILLIS = 5_000;
+    private static final long TOTAL_MILLIS = 15_000;
+
+    private final Loop loop;
+    private final Waits waits;
+    private final Joining joining;
+
+    public Handovers(Loop loop, Waits waits, Joining joining) {
+        this.loop = loop;
+        this.waits = waits;
+        this.joining = joining;
+    }
+
+    /**
+     * Hands over all topics. The node stops accepting writes when the peers have caught up, or at the end at the
+     * latest, since each further write would have to be handed over too.
+     *
+     * @param timeout the only time limit; null for the default ones
+     */
+    public Mono<String> ofAllTopics(@Nullable Duration timeout) {
+        Goal goal = timeout == null
+                ? Goal.handover(null, IDLE_MILLIS).lateAfter(TOTAL_MILLIS)
+                : Goal.handover(null, Goal.NEVER_LATE).lateAfter(timeout.toMillis());
+        return missingOf(waits.follow(goal).doOnNext(progress -> loop.stopAcceptingWrites()));
+    }
+
+    /** Hands over a topic that has stopped accepting writes. */
+    public Mono<String> ofTopic(String topic) {
+        return missingOf(waits.follow(Goal.handover(topic, IDLE_MILLIS).lateAfter(TOTAL_MILLIS)));
+    }
+
+    private Mono<String> missingOf(Flux<Effect.Progress> handover) {
+        return handover.filter(progress -> progress.isLate() || progress.status() == WaitStatus.MET)
+                .next()
+                .mapNotNull(this::describeMissing)
+                .onErrorReturn(NodeClosedException.class, "the node was closed meanwhile");
+    }
+
+    private @Nullable String describeMissing(Effect.Progress progress) {
+        if (progress.status() == WaitStatus.JOINING) {
+            return "no other member was found: " + String.join("; ", joining.reasonsNotJoined());
+        }
+        if (progress.status() != WaitStatus.MET) {
+            return String.join(", ", progress.notes());
+        }
+        progress.notes()
+                .forEach(topic -> LOG.warn(
+                        "{} takes the last copy of topic '{}' out of the cluster: no other member has it open",
+                        loop.id().name(),
+                        topic));
+        return null;
+    }
+}

@@ -1,0 +1,67 @@
+package io.fluxgossip.node.member;
+
+import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.receipt.Goal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+
+/** Turns the calls that the core pursues, such as a wait for confirmations, into streams. Safe from any thread. */
+public final class Waits {
+
+    private final Loop loop;
+    private final GossipCore core;
+    private final AtomicLong lastCall = new AtomicLong();
+    private final Map<Long, FluxSink<Effect.Progress>> sinks = new LinkedHashMap<>();
+
+    public Waits(Loop loop, GossipCore core) {
+        this.loop = loop;
+        this.core = core;
+    }
+
+    /** Emits the progress toward a goal within the loop, until it is cancelled. Fails when the node is closed. */
+    public Flux<Effect.Progress> follow(Goal goal) {
+        return Flux.create(
+                sink -> {
+                    long call = lastCall.incrementAndGet();
+                    loop.internalCall(() -> begin(call, goal, sink)).subscribe(null, sink::error);
+                    sink.onDispose(() ->
+                            loop.submitInput(now -> sinks.remove(call) == null ? List.of() : core.cancel(now, call)));
+                },
+                FluxSink.OverflowStrategy.LATEST);
+    }
+
+    private boolean begin(long call, Goal goal, FluxSink<Effect.Progress> sink) {
+        sinks.put(call, sink);
+        loop.perform(core.await(loop.now(), call, goal));
+        return true;
+    }
+
+    /** Completes within the loop after a time. */
+    public Mono<Void> pause(long millis) {
+        return follow(Goal.pause(millis)).next().then();
+    }
+
+    public void onProgress(Effect.Progress progress) {
+        assert loop.isWithin();
+        FluxSink<Effect.Progress> sink = sinks.get(progress.call());
+        if (sink != null) {
+            sink.next(progress);
+        }
+    }
+
+    /** Fails all calls, because the node is closed. */
+    public void close() {
+        assert loop.isWithin();
+        sinks.values()
+                .forEach(sink -> sink.error(new NodeClosedException(loop.id().toString())));
+        sinks.clear();
+    }
+}

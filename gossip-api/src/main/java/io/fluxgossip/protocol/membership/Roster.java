@@ -1,0 +1,110 @@
+package io.fluxgossip.protocol.membership;
+
+import io.fluxgossip.model.MemberStatus;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.MemberState;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The members as confirmations count them: without observers, and with what this node knows of its own join. */
+public final class Roster {
+
+    private final MemberTable table;
+    private final LocalMember local;
+    private final Peers peers;
+
+    // A node without seeds begins as the first one, and so does a simulation without membership.
+    private boolean isFirst = true;
+    private boolean hasKnownAll = true;
+
+    Roster(MemberTable table, LocalMember local, Peers peers) {
+        this.table = table;
+        this.local = local;
+        this.peers = peers.withoutObservers();
+    }
+
+    /** Records that this node is the first of its cluster, or else that it begins to search for one. */
+    void setFirst(boolean first) {
+        isFirst = first;
+        hasKnownAll = first;
+    }
+
+    void onPeersChanged() {
+        isFirst &= peers.isEmpty();
+    }
+
+    /** Returns a number that increases whenever a method of this class may return another result. */
+    public int revision() {
+        return table.revision();
+    }
+
+    /** Whether this node has found a cluster, or begun one. */
+    public boolean hasJoined() {
+        MemberState self = local.memberState();
+        return self == null || !self.isJoining();
+    }
+
+    /** Whether this node has no member, and has found out that no other cluster exists. */
+    public boolean isFirst() {
+        return isFirst;
+    }
+
+    /** Returns how many more members the peers report than this node knows; 1 before the first report. */
+    public int unknownCount() {
+        MemberState self = local.memberState();
+        return self == null ? 0 : table.unknownCount(self);
+    }
+
+    /** Whether this node has joined and, at least once, has known as many members as its peers or been the first. */
+    public boolean hasKnownAll() {
+        hasKnownAll = hasKnownAll || (hasJoined() && unknownCount() == 0);
+        return hasKnownAll;
+    }
+
+    /** Returns the members that are alive or suspected. */
+    public Peers present() {
+        return peers;
+    }
+
+    /**
+     * Returns the members that a confirmation needs: the present ones. If there are none, it returns the failed ones,
+     * since this node may be the one that is cut off and must not be a quorum by itself.
+     */
+    public List<NodeId> eligible() {
+        return peers.isEmpty() && hasJoined()
+                ? absent().map(row -> row.memberState().member())
+                        .filter(this::hasFailed)
+                        .toList()
+                : peers.all();
+    }
+
+    private Stream<MemberTable.Row> absent() {
+        return table.absent().stream().filter(row -> !row.memberState().isObserver());
+    }
+
+    /** Whether the last member to depart has failed, rather than left. */
+    public boolean wasLastDepartureFailure() {
+        long last = absent().mapToLong(MemberTable.Row::sinceMillis).max().orElse(0);
+        return absent().anyMatch(row ->
+                row.sinceMillis() == last && hasFailed(row.memberState().member()));
+    }
+
+    public boolean isAlive(NodeId member) {
+        return peers.contains(member) && !is(member, state -> state.state() == MemberStatus.SUSPECTED);
+    }
+
+    public boolean hasFailed(NodeId member) {
+        return is(member, state -> state.state() == MemberStatus.FAILED);
+    }
+
+    /** Whether a member has begun to leave, so that entries that are sent to it may be lost with it. */
+    public boolean isLeaving(NodeId member) {
+        return is(member, state -> state.phase() == MemberState.Phase.LEAVING);
+    }
+
+    private boolean is(NodeId member, Predicate<MemberState> condition) {
+        MemberTable.Row row = table.get(member);
+        return row != null && condition.test(row.memberState());
+    }
+}

@@ -1,0 +1,96 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.FollowUp;
+import io.fluxgossip.protocol.context.Timer;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Runs the tasks of this package at the end of an input or at a time. All share one timer, so they can be cancelled.
+ */
+final class Agenda {
+
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** Longest delay of the timer. Timers are not cancelled, so those for long time limits would pile up. */
+    private static final long MAX_DELAY_MILLIS = 10_000;
+
+    private final CoreContext context;
+    private final Set<Task> due = new LinkedHashSet<>();
+    private final NavigableSet<Task> timed = new TreeSet<>(
+            Comparator.<Task>comparingLong(task -> task.dueMillis).thenComparingLong(task -> task.number));
+
+    private long lastNumber;
+    private long timerMillis = NEVER;
+
+    Agenda(CoreContext context) {
+        this.context = context;
+    }
+
+    Task task(Runnable work) {
+        return new Task(work);
+    }
+
+    /** Runs the tasks that are due, including those that become due meanwhile, and sets the timer for the next. */
+    void run() {
+        long now = context.nowMillis();
+        while (!due.isEmpty() || (!timed.isEmpty() && timed.first().dueMillis <= now)) {
+            Task next = due.isEmpty() ? timed.first() : due.iterator().next();
+            next.cancel();
+            next.work.run();
+        }
+        if (!timed.isEmpty() && timed.first().dueMillis < timerMillis) {
+            timerMillis = Math.min(timed.first().dueMillis, now + MAX_DELAY_MILLIS);
+            context.arm(new Timer(Timer.Kind.CONFIRMATIONS, "", null, timerMillis), timerMillis - now);
+        }
+    }
+
+    void onTimer(long forMillis) {
+        if (forMillis == timerMillis) {
+            timerMillis = NEVER;
+            context.defer(FollowUp.CONFIRMATIONS);
+        }
+    }
+
+    /** Work that runs once for all requests since its last run, at the earliest of their times. */
+    final class Task {
+        private final long number = ++lastNumber;
+        private final Runnable work;
+        private long dueMillis = NEVER;
+
+        private Task(Runnable work) {
+            this.work = work;
+        }
+
+        /** Requests a run at the end of this input. */
+        void runSoon() {
+            due.add(this);
+            context.defer(FollowUp.CONFIRMATIONS);
+        }
+
+        void runAt(long millis) {
+            if (millis < dueMillis) {
+                timed.remove(this);
+                dueMillis = millis;
+                timed.add(this);
+                context.defer(FollowUp.CONFIRMATIONS);
+            }
+        }
+
+        /** Replaces all earlier requests with one for a run after a delay. */
+        void runIn(long delayMillis) {
+            cancel();
+            runAt(context.nowMillis() + delayMillis);
+        }
+
+        void cancel() {
+            due.remove(this);
+            timed.remove(this);
+            dueMillis = NEVER;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Waits until this node holds a write or its <i>successor</i>, a newer write to the same key.
+ *
+ * <p>A write that was superseded before it was sent never arrives, and its key is unknown here. So when the watermark
+ * has passed it, this node catches up with all that the writer holds. If the writer is gone, or that takes more than a
+ * second, catching up with all members that have the topic open is accepted as well. A missed event has no successor.
+ */
+public final class Arrival implements Wait.Machine {
+
+    private static final long WRITER_PATIENCE_MILLIS = 1_000;
+
+    private final Wait wait;
+    private final TopicWaits topic;
+    private final Version version;
+
+    /** The inquiry of the writer, and later that of all holders. */
+    private final List<StateQuorum> inquiries = new ArrayList<>(0);
+
+    private long askHoldersMillis;
+    private boolean isHeld;
+
+    Arrival(Wait wait, TopicWaits topic, Version version) {
+        this.wait = wait;
+        this.topic = topic;
+        this.version = version;
+        if (!isReached(topic.open, version)) {
+            wait.parts.transfer.fetchFromOrigin(topic.open, version);
+        }
+    }
+
+    /** Whether this node has stored the write, or knows all writes of its history up to it. */
+    static boolean isReached(OpenTopic topic, Version version) {
+        return topic.replica().watermark(version.origin()) >= version.timestamp()
+                || topic.replica().containsVersion(version)
+                || isKeyKnown(topic, version);
+    }
+
+    /** Whether this node can name the key of a write, because it holds the write or has recently replaced it. */
+    static boolean isKeyKnown(OpenTopic topic, Version version) {
+        return !topic.replica().holdsEvents()
+                && topic.replica().heldWrites().keyHashOf(version).isPresent();
+    }
+
+    /** Whether this node has made the write, has stored exactly that write, or has received it as an event. */
+    public static boolean hasArrived(OpenTopic topic, Version version) {
+        return isReached(topic, version)
+                && (version.origin().equals(topic.writer())
+                        || isKeyKnown(topic, version)
+                        || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false)))
+                && !topic.droppedValues().mayLack(version);
+    }
+
+    @Override
+    public WaitStatus advance() {
+        if (!isHeld && (hasArrived(topic.open, version) || isSuccessorHeld())) {
+            isHeld = true;
+            close();
+        }
+        return isHeld ? WaitStatus.MET : WaitStatus.BEHIND;
+    }
+
+    private boolean isSuccessorHeld() {
+        if (!isReached(topic.open, version)) {
+            topic.awaitArrival(version, wait.wake);
+            return false;
+        }
+        if (topic.open.replica().holdsEvents()) {
+            return false;
+        }
+        if (topic.open.droppedValues().mayLack(version)) {
+            topic.awaitChange(wait.wake);
+        }
+        if (inquiries.isEmpty()) {
+            inquiries.add(
+                    new StateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, Quorum.SELECTED, Set.of(version.origin())));
+            boolean isWriterUp = wait.parts.roster.present().contains(version.origin());
+            askHoldersMillis = wait.now() + (isWriterUp ? WRITER_PATIENCE_MILLIS : 0);
+        }
+        if (inquiries.size() == 1 && wait.isDue(askHoldersMillis)) {
+            inquiries.add(new StateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, Quorum.HOLDERS, null));
+        }
+        return inquiries.stream().anyMatch(inquiry -> inquiry.advance() == WaitStatus.MET);
+    }
+
+    @Override
+    public void close() {
+        topic.cancel(version, wait.wake);
+        topic.cancel(wait.wake);
+        inquiries.forEach(StateQuorum::close);
+    }
+}

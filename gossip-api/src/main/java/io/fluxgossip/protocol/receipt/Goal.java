@@ -1,0 +1,72 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.WaitStatus;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a call of the node waits for. The core reports {@link Effect.Progress} when the call has an outcome or is late,
+ * until the node cancels the call.
+ *
+ * @param topic the topic, which need not be open yet; the built-in one for goals that concern no single topic
+ * @param lateAfterMillis the time after which progress is reported as late, and again at that interval
+ * @param reportsEachChange whether each change of a receipt is reported as well
+ */
+public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange, Plan plan) {
+
+    /** Stands for no time limit. */
+    public static final long NEVER_LATE = Long.MAX_VALUE / 2;
+
+    /** Creates the machine that pursues a goal. */
+    @FunctionalInterface
+    interface Plan {
+        Wait.Machine begin(Wait wait, TopicWaits topic);
+    }
+
+    private Goal(String topic, Plan plan) {
+        this(topic, NEVER_LATE, false, plan);
+    }
+
+    /** This node holds a write, or a newer one to its key. */
+    public static Goal arrival(String topic, Version version) {
+        return new Goal(topic, (wait, open) -> new Arrival(wait, open, version));
+    }
+
+    /** This node and a quorum of the selected members hold a write or a newer one to its key. Null selects all. */
+    public static Goal holders(String topic, Version version, Quorum quorum, @Nullable Set<NodeId> selected) {
+        return new Goal(topic, (wait, open) -> new WriteQuorum(wait, open, version, quorum, selected));
+    }
+
+    /** A quorum of the selected members holds the state of this node, or this node holds theirs. Null selects all. */
+    public static Goal state(String topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
+        return new Goal(topic, (wait, open) -> new StateQuorum(wait, open, direction, quorum, selected));
+    }
+
+    /** This node holds what the connected members hold. They are asked only after {@code askAfterMillis}. */
+    public static Goal readiness(String topic, long askAfterMillis) {
+        return new Goal(topic, (wait, open) -> new Readiness(wait, open, askAfterMillis));
+    }
+
+    /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */
+    public static Goal handover(@Nullable String topic, long idleMillis) {
+        return new Goal(Rights.MODES, (wait, open) -> new Handover(wait, topic, idleMillis));
+    }
+
+    /** A goal that is never met, so that it is only reported as late. */
+    public static Goal pause(long millis) {
+        return new Goal(Rights.MODES, (wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
+    }
+
+    public Goal lateAfter(long millis) {
+        return new Goal(topic, Math.min(millis, NEVER_LATE), reportsEachChange, plan);
+    }
+
+    public Goal withEachChange() {
+        return new Goal(topic, lateAfterMillis, true, plan);
+    }
+}

@@ -1,0 +1,80 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.DigestResponse;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Occupancy;
+import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an exchange has shown of the state of one topic on a peer.
+ *
+ * @param askedMillis when the exchange began
+ * @param digest the digest of the peer; null if the peer holds the state that this node had at {@code askedMillis}, or
+ *     has not opened the topic; empty if the states have diverged
+ * @param state the lower half of the sum of the peer's state that belongs to the digest; 0 if it is unknown
+ * @param occupancy how much the peer holds, if it reports that it has refused entries
+ * @param isDiverged whether the digests are equal and the entries are not
+ */
+record PeerState(
+        long askedMillis,
+        DigestRequest request,
+        @Nullable Digest digest,
+        int state,
+        @Nullable Occupancy occupancy,
+        boolean isDiverged) {
+
+    /** Returns the state of the answering node for each topic that an exchange has compared completely. */
+    static Map<String, PeerState> byTopic(long askedMillis, List<DigestRequest> requests, Message.Answer answer) {
+        Map<String, PeerState> states = new LinkedHashMap<>();
+        requests.stream()
+                .filter(DigestRequest::isOfAll)
+                .forEach(request ->
+                        states.put(request.topic(), new PeerState(askedMillis, request, null, 0, null, false)));
+        answer.responses()
+                .forEach(
+                        response -> states.computeIfPresent(response.topic(), (topic, equal) -> equal.after(response)));
+        return states;
+    }
+
+    private @Nullable PeerState after(DigestResponse response) {
+        if (response instanceof DigestResponse.Differs differs) {
+            return new PeerState(askedMillis, request, differs.digest(), differs.state(), differs.occupancy(), false);
+        }
+        if (response instanceof DigestResponse.Diverged diverged) {
+            return new PeerState(askedMillis, request, Digest.EMPTY, 0, diverged.occupancy(), true);
+        }
+        return response instanceof DigestResponse.Equal ? this : null;
+    }
+
+    /**
+     * Returns whether a replica that covers the digest holds less than the peer because it has refused entries. If the
+     * peer has refused entries too, that is so only if it holds more than the limits of the replica allow.
+     */
+    boolean exceedsLimitsOf(Replica replica) {
+        if (digest == null || !replica.hasRefusedWrites()) {
+            return false;
+        }
+        if (occupancy != null) {
+            return !replica.capacity().allows(occupancy);
+        }
+        return state != 0
+                && !digest.where((origin, watermark) -> replica.watermark(origin) < watermark)
+                        .isEmpty();
+    }
+
+    /**
+     * Returns whether the sums prove that a replica that covers the digest holds, or has held, each entry of the peer.
+     */
+    boolean isProvenBy(Replica replica) {
+        return digest == null
+                || replica.expectedPeerState().expectedSum(digest).stream()
+                        .anyMatch(sum -> OpenTopic.comparable(sum) == state);
+    }
+}
