@@ -84,7 +84,7 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
 
     /**
      * "The entries of nodes that have left are combined into one." That entry remembers each of them "up to 30 days if
-     * at most 256 writers of the counter depart meanwhile".
+     * at most 64 writers of the counter depart meanwhile".
      */
     @Override
     long entriesNeeded(Instance instance) {
@@ -95,8 +95,8 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
     }
 
     @Override
-    Mono<Version> writeNewKey(CounterTopic<String> topic) {
-        return topic.add("new", 1);
+    Mono<Version> writeNewKey(CounterTopic<String> topic, String key) {
+        return topic.add(key, 1);
     }
 
     @Override

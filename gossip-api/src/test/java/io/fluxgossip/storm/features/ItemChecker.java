@@ -192,11 +192,11 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
 
     @Override
     @SuppressWarnings("unchecked") // as in perform
-    Mono<Version> writeNewKey(ReadableTopic<String, ?> topic) {
+    Mono<Version> writeNewKey(ReadableTopic<String, ?> topic, String key) {
         return switch (action) {
-            case WRITE_SET -> ((SetTopic<String, String>) topic).add("new", "new");
-            case WRITE_SIBLINGS -> ((SiblingsTopic<String, String>) topic).put("new", "new");
-            default -> ((MergingTopic<String, String>) topic).put("new", "new");
+            case WRITE_SET -> ((SetTopic<String, String>) topic).add(key, "new");
+            case WRITE_SIBLINGS -> ((SiblingsTopic<String, String>) topic).put(key, "new");
+            default -> ((MergingTopic<String, String>) topic).put(key, "new");
         };
     }
 

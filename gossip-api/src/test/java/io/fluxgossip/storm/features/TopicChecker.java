@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -67,7 +68,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     /** Returns the number of entries that a settled member needs at most. */
     abstract long entriesNeeded(Instance instance);
 
-    abstract Mono<Version> writeNewKey(T topic);
+    abstract Mono<Version> writeNewKey(T topic, String key);
 
     final T topic(Instance instance) {
         return Objects.requireNonNull(topics.get(instance));
@@ -166,15 +167,18 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             List<Write> lacking = writes.stream()
                     .filter(write -> write.survives() && !accountsFor(member, write))
                     .toList();
-            if (!hasRoom(member) && !lacking.isEmpty() && !plan.has(Feature.BUDGETS)) {
+            if (!hasRoom(member) && !lacking.isEmpty()) {
                 String before = describe(member);
-                writeNewKey(topic(member))
+                // Entries differ in size, so a heap has to accept several.
+                Flux.range(0, plan.has(Feature.BUDGETS) ? 4 : 1)
+                        .concatMap(number -> writeNewKey(topic(member), "new" + number))
                         .subscribe(
-                                accepted -> world.check(
+                                null,
+                                refused -> {},
+                                () -> world.check(
                                         false,
                                         name + ": write lacks despite room",
-                                        () -> before + " without " + lacking),
-                                refused -> {});
+                                        () -> before + " without " + lacking));
             }
         }
     }
@@ -332,7 +336,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             // While both sides of a partition combine the entries of departed nodes, a key has more than the bound.
             long refused = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS) ? member.total("runs.refused") : 0;
             boolean hasRefused = refused > Objects.requireNonNullElse(refusals.put(member, refused), 0L);
-            if (hasRefused || isFull(member)) {
+            // A large entry may not fit into a heap that is not nearly full. The last check tests for room.
+            if (hasRefused || isFull(member) || (plan.has(Feature.BUDGETS) && refused > 0)) {
                 fullAt.put(member, world.now());
             }
             if (!world.isPaused(member)) {
@@ -360,7 +365,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         if (!hasRoom(member)) {
             // While the owner is gone, its values "take no room from other values", so they may not fit afterwards.
             writes.stream()
-                    .filter(write -> write.isOwned && mayHaveEnded(member, write))
+                    .filter(owned -> owned.isOwned && mayHaveEnded(member, owned))
+                    .flatMap(owned -> writes.stream()
+                            .filter(write ->
+                                    write.equals(owned) || (write.key.equals(owned.key) && write.isOlderThan(owned))))
                     .forEach(write -> write.holders.remove(member));
         }
         if (!values.equals(lastSeen.put(member, values))) {

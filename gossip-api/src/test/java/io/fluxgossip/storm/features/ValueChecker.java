@@ -157,9 +157,9 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
     }
 
     @Override
-    Mono<Version> writeNewKey(Topic<String, String> topic) {
+    Mono<Version> writeNewKey(Topic<String, String> topic, String key) {
         byValue.put("new", writes.get(0));
-        return topic.put("new", "new");
+        return topic.put(key, "new");
     }
 
     @Override
