@@ -89,8 +89,12 @@ final class CounterChecker extends TopicChecker<CounterTopic<String>> {
     @Override
     long entriesNeeded(Instance instance) {
         return additions.values().stream()
-                .mapToLong(ofKey ->
-                        2 + ofKey.stream().map(write -> write.writer).distinct().count())
+                .mapToLong(ofKey -> 2
+                        + 2
+                                * ofKey.stream()
+                                        .map(write -> write.writer)
+                                        .distinct()
+                                        .count())
                 .sum();
     }
 

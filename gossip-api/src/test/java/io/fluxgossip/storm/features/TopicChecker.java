@@ -48,7 +48,6 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     private final Map<Instance, List<Write>> lastShown = new HashMap<>();
     private final Map<Instance, Long> openedAt = new HashMap<>();
     private final Map<Instance, Long> fullAt = new HashMap<>();
-    private final Map<Instance, Long> refusals = new HashMap<>();
     private final Set<Instance> ready = new HashSet<>();
 
     TopicChecker(World world, String name) {
@@ -135,7 +134,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     /**
-     * Returns an upper bound of the entries on a node. No method counts those of a merging topic: "Each node that
+     * Estimates the most entries that a node holds. No method counts those of a merging topic: "Each node that
      * writes a key has an entry of its own", and a key may have one more for the nodes that have left.
      */
     long mostEntries(Instance instance) {
@@ -333,11 +332,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     public void observe() {
         topics.keySet().removeIf(instance -> !instance.isUp());
         for (Instance member : holders()) {
-            // While both sides of a partition combine the entries of departed nodes, a key has more than the bound.
-            long refused = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS) ? member.total("runs.refused") : 0;
-            boolean hasRefused = refused > Objects.requireNonNullElse(refusals.put(member, refused), 0L);
-            // A large entry may not fit into a heap that is not nearly full. The last check tests for room.
-            if (hasRefused || isFull(member) || (plan.has(Feature.BUDGETS) && refused > 0)) {
+            // A large entry may not fit into a heap that is not nearly full, and a key may have several combined
+            // entries. So a node that has refused entries may be full until the last check tests for room.
+            boolean isRoomUnknown = plan.has(Feature.BUDGETS) || (plan.has(Feature.LIMITS) && !name.equals("values"));
+            if (isFull(member) || (isRoomUnknown && member.total("runs.refused") > 0)) {
                 fullAt.put(member, world.now());
             }
             if (!world.isPaused(member)) {
