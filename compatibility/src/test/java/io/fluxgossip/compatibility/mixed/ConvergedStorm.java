@@ -18,14 +18,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
  * A random run that checks each confirmation and each converged state against the values that the other nodes show at
  * that moment. It draws topics that are open on some members only, hot keys behind backlogs, loss, partitions, crashes,
- * a pair that cannot connect, quiet hours, and in half of the runs nodes of the baselines. Half of the runs are
- * <i>crowded</i>: all nodes subscribe, and have so few connections that they share their inquiries.
+ * a pair that cannot connect, quiet hours, and in half of the runs nodes of the baselines. Half of the runs have 1 to 3
+ * nodes. Half are <i>crowded</i>: all nodes subscribe, and have so few connections that relays are congested and
+ * inquiries are shared. In <i>tight</i> runs the topic fills up, so that members drop the values of absent owners.
  *
  * <p>A node of the first two baselines has a weaker promise: it may lack a write that was superseded, or whose writer
  * is gone. A subscriber cannot distinguish a writer that has failed in its view from one that has ended.
@@ -36,6 +38,12 @@ final class ConvergedStorm {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     private static final int STEPS = 50;
+
+    /** Number of keys that the storm writes, apart from owned keys and fillers. */
+    private static final int PLAIN_KEYS = 14;
+
+    private static final String FILLER = "filler";
+
     private static final List<String> ACKS = List.of("all", "holders", "holders", "majority");
 
     private final long seed;
@@ -46,6 +54,9 @@ final class ConvergedStorm {
     private final VirtualWire wire;
     private final boolean isSync;
     private final boolean isCrowded;
+    private final boolean isTight;
+    private final int size;
+    private final int maxLinks;
     private final Map<String, Node> nodes = new TreeMap<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -53,7 +64,7 @@ final class ConvergedStorm {
     /** All writes by their value, which is unique. */
     private final Map<String, Write> writes = new HashMap<>();
 
-    private final Map<String, Write> newest = new HashMap<>();
+    private final Map<String, Write> newest = new TreeMap<>();
     private final Map<String, Write> newestDelete = new HashMap<>();
 
     /** Orders what happens at the same virtual time. */
@@ -78,6 +89,10 @@ final class ConvergedStorm {
     }
 
     private record Write(String key, long timestamp, Node writer, long tick) {
+        boolean isRefused() {
+            return timestamp == 0;
+        }
+
         boolean isAtLeast(Write other) {
             return timestamp != other.timestamp
                     ? timestamp > other.timestamp
@@ -99,17 +114,21 @@ final class ConvergedStorm {
         wire = new VirtualWire(time, random.split());
         isSync = random.nextBoolean();
         isCrowded = random.nextBoolean();
+        isTight = this.baselines.isEmpty()
+                && random.nextBoolean(); // The baselines confirm values that they have dropped.
+        size = random.nextBoolean() ? 1 + random.nextInt(3) : 4 + random.nextInt(4);
+        maxLinks = !isCrowded ? 16 : this.baselines.isEmpty() ? 1 + random.nextInt(3) : 3;
     }
 
     /** Runs the storm, and returns the first violation or an empty list. */
     List<String> run() {
-        int size = isCrowded ? 5 + random.nextInt(3) : 3 + random.nextInt(5);
+
         boolean isOnAll = random.nextBoolean();
         for (int i = 0; i < size; i++) {
             start("n" + i, isOnAll || i % 2 == 0);
         }
         time.advanceTimeBy(ofSeconds(3));
-        if (baselines.isEmpty() && open().size() > 2 && random.nextInt(4) == 0) {
+        if (baselines.isEmpty() && open().size() > 2 && random.nextInt(isCrowded ? 2 : 4) == 0) {
             wire.block("n0", "n2");
         }
         for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
@@ -143,8 +162,7 @@ final class ConvergedStorm {
                 !baselines.isEmpty() && !name.equals("n0") && random.nextBoolean() ? any(baselines) : today;
         List<String> seeds =
                 nodes.keySet().stream().filter(other -> !other.equals(name)).toList();
-        TopicNode holder =
-                version.startTopicNode(name, seeds, wire, time, random.nextLong(), isSync, isCrowded ? 3 : 16);
+        TopicNode holder = version.startTopicNode(name, seeds, wire, time, random.nextLong(), isSync, maxLinks);
         Node node = new Node(name, holder, !version.confirmsKeys(), usesTopic);
         nodes.put(name, node);
         openTopic(node);
@@ -152,7 +170,7 @@ final class ConvergedStorm {
 
     private void openTopic(Node node) {
         if (node.usesTopic && nodes.containsValue(node)) {
-            node.topicNode.open();
+            node.topicNode.open(isTight ? PLAIN_KEYS + 2 * size : 100_000);
             node.openedAt = ++tick;
             if (isCrowded) {
                 subscribe(node, any(ACKS));
@@ -190,6 +208,13 @@ final class ConvergedStorm {
             case 11 -> subscribers.stream().findFirst().ifPresent(Subscriber::cancel);
             case 12, 13, 14 -> writeAroundBacklog(node);
             case 17 -> leave(node);
+            case 18, 19, 20 -> confirm(write(node, TopicNode.OWNED + random.nextInt(2) + node.name, "v" + tick));
+            case 21 ->
+                newest.values().stream()
+                        .filter(write -> write.writer() == node && write.key().startsWith(TopicNode.OWNED))
+                        .findFirst()
+                        .ifPresent(this::confirm);
+            case 22 -> fillWhileCutOff(node);
             case 15, 16 -> confirm(write(node, "deleted", random.nextBoolean() ? "" : "v" + tick));
             default -> confirm(write(node, "hot" + random.nextInt(4), "v" + tick));
         }
@@ -222,6 +247,9 @@ final class ConvergedStorm {
 
     private Write writeNow(Node node, String key, String value) {
         Write write = new Write(key, node.topicNode.write(key, value), node, ++tick);
+        if (write.isRefused()) {
+            return write;
+        }
         BinaryOperator<Write> newer = (one, other) -> one.isAtLeast(other) ? one : other;
         writes.put(value, write);
         newest.merge(key, write, newer);
@@ -241,7 +269,31 @@ final class ConvergedStorm {
         write(second, key, "v" + tick);
     }
 
+    /** Cuts a node off until it has lost its members, and fills its topic at the expense of their values. */
+    private void fillWhileCutOff(Node node) {
+        if (isTight) {
+            wire.cutOff(Set.of(node.name));
+            time.advanceTimeBy(ofSeconds(40));
+            IntStream.range(0, PLAIN_KEYS + 2 * size).forEach(i -> write(node, FILLER + i, "v" + tick));
+            wire.cutOff(Set.of());
+            time.advanceTimeBy(ofSeconds(10));
+        }
+    }
+
     // Safety
+
+    private long now() {
+        return time.now(TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether a write is an owned value that this node may have hidden or dropped since that time. */
+    private static boolean mayHaveLostOwner(Node node, Write write, long sinceMillis) {
+        return write.key().startsWith(TopicNode.OWNED)
+                && write.writer() != node
+                && !node.topicNode
+                        .membersSince(sinceMillis)
+                        .contains(write.writer().topicNode.id());
+    }
 
     /** Whether these values contain a write or a newer one of its key. */
     private boolean shows(Map<String, String> values, Write write) {
@@ -254,10 +306,11 @@ final class ConvergedStorm {
         return node.isBaseline && (!write.equals(newest.get(write.key())) || write.writer().openedAt > write.tick());
     }
 
-    private List<Write> lackedBy(Node node, List<Write> some) {
+    private List<Write> lackedBy(Node node, List<Write> some, long sinceMillis) {
         Map<String, String> values = node.topicNode.values();
         return some.stream()
                 .filter(write -> !shows(values, write) && !isOutsideWeakerPromise(node, write))
+                .filter(write -> !mayHaveLostOwner(node, write, sinceMillis))
                 .toList();
     }
 
@@ -268,16 +321,18 @@ final class ConvergedStorm {
     }
 
     /**
-     * Checks the confirmations of a write. A member that has closed the topic or restarted since the write is skipped,
+     * Checks the confirmations of a write. A member that has closed the topic or restarted since the call is skipped,
      * since it may have confirmed before that.
      */
     private void confirm(Write write) {
-        if (!write.writer().isBaseline) {
-            write.writer().topicNode.whenLastIsHeld(any(ACKS), names -> {
+        long askedMillis = now();
+        long askedTick = ++tick;
+        if (!write.writer().isBaseline && !write.isRefused()) {
+            write.writer().topicNode.whenHeld(write.timestamp(), any(ACKS), names -> {
                 for (Node node : open()) {
                     if (names.contains(node.name)
-                            && node.openedAt < write.tick()
-                            && !lackedBy(node, List.of(write)).isEmpty()) {
+                            && node.openedAt < askedTick
+                            && !lackedBy(node, List.of(write), askedMillis).isEmpty()) {
                         fail(node.name + " has confirmed " + write + " and does not show it");
                     }
                 }
@@ -299,6 +354,8 @@ final class ConvergedStorm {
 
         /** The ticks of the subscription and of the elements. */
         private final List<Long> ticks = new ArrayList<>(List.of(++tick));
+
+        private final List<Long> times = new ArrayList<>(List.of(now()));
 
         private Map<String, String> last = Map.of();
 
@@ -324,10 +381,11 @@ final class ConvergedStorm {
         private void check(Map<String, String> state) {
             // This state was captured after the element before last. A member that opened the topic since may lack it.
             long pinnedAfter = ticks.get(Math.max(0, ticks.size() - 2));
+            long pinnedAfterMillis = times.get(Math.max(0, times.size() - 2));
             List<Node> steady =
                     counted().filter(other -> other.openedAt < pinnedAfter).toList();
             List<String> lacking = new ArrayList<>();
-            steady.forEach(other -> lackedBy(other, writesOf(state)).stream()
+            steady.forEach(other -> lackedBy(other, writesOf(state), pinnedAfterMillis).stream()
                     .filter(write -> !other.isBaseline || counted().anyMatch(member -> member == write.writer()))
                     .limit(1)
                     .forEach(write -> lacking.add(other.name + " lacks " + write)));
@@ -339,12 +397,13 @@ final class ConvergedStorm {
                 fail(this + " has emitted, but " + lacking);
             }
             writesOf(last).stream()
-                    .filter(write -> !shows(state, write))
+                    .filter(write -> !shows(state, write) && !mayHaveLostOwner(node, write, pinnedAfterMillis))
                     .forEach(write -> fail(this + " has gone back before " + write));
             if (ticks.size() == 1 && !ack.equals("majority")) {
                 steady.forEach(other -> checkBarrier(other, state));
             }
             ticks.add(++tick);
+            times.add(now());
             last = state;
         }
 
@@ -356,7 +415,9 @@ final class ConvergedStorm {
             for (Write write : heldAtFirst.getOrDefault(other, List.of())) {
                 boolean isPromised =
                         !isOutsideWeakerPromise(other, write) && (!other.isBaseline || write.writer() == other);
-                if (isPromised && !shows(first, write)) {
+                if (isPromised
+                        && !shows(first, write)
+                        && Stream.of(node, other).noneMatch(one -> mayHaveLostOwner(one, write, times.get(0)))) {
                     fail("the first element of " + this + " lacks " + write + ", which " + other.name + " held");
                 }
             }
@@ -391,11 +452,19 @@ final class ConvergedStorm {
         await(
                 "equal replicas",
                 () -> open().stream()
-                                .map(node -> node.topicNode.values())
-                                .distinct()
-                                .count()
-                        == 1,
-                () -> {});
+                                        .map(node -> node.topicNode.values())
+                                        .distinct()
+                                        .count()
+                                == 1
+                        && fillersOf(open().get(0)).isEmpty(),
+                () -> open().forEach(node -> fillersOf(node).forEach(key -> write(node, key, ""))));
+    }
+
+    private static List<String> fillersOf(Node node) {
+        return node.topicNode.values().keySet().stream()
+                .filter(key -> key.startsWith(FILLER))
+                .sorted()
+                .toList();
     }
 
     private void checkProgress(boolean isOnAll) {

@@ -4,27 +4,32 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteRefusedException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** A {@link TopicNode} of the version whose class loader has loaded this class.  */
 public final class LibraryTopicNode implements TopicNode {
 
     private final GossipNode node;
-    private final TopicSpec<String, String> spec;
-    private @Nullable Version last;
+    private final Map<Long, Version> versions = new HashMap<>();
+    private final Map<String, Long> memberSince = new HashMap<>();
+    private TopicSpec<String, String> spec;
 
     /** Starts a node whose messages are small, so that a short backlog takes several. */
     public LibraryTopicNode(
@@ -34,6 +39,12 @@ public final class LibraryTopicNode implements TopicNode {
         spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
                 .mode(isSync ? Mode.sync() : Mode.async(Duration.ofSeconds(1)));
         node.topic(TopicSpec.of("of all", Codec.utf8(), Codec.utf8()));
+        node.members()
+                .subscribe(event -> memberSince.compute(
+                        event.member().id().toString(),
+                        (id, since) -> event.member().isPresent()
+                                ? Objects.requireNonNullElse(since, time.now(TimeUnit.MILLISECONDS))
+                                : null));
     }
 
     private static Ack ack(String name) {
@@ -57,7 +68,15 @@ public final class LibraryTopicNode implements TopicNode {
     }
 
     @Override
-    public void open() {
+    public Set<String> membersSince(long millis) {
+        return members().stream()
+                .filter(id -> memberSince.getOrDefault(id, Long.MAX_VALUE) < millis)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void open(int maxKeys) {
+        spec = spec.maxKeys(maxKeys);
         node.topic(spec);
     }
 
@@ -69,14 +88,19 @@ public final class LibraryTopicNode implements TopicNode {
     @Override
     public long write(String key, String value) {
         Topic<String, String> topic = node.topic(spec);
-        last = (value.isEmpty() ? topic.remove(key) : topic.put(key, value)).block(Duration.ofSeconds(1));
-        return Objects.requireNonNull(last).timestamp();
+        Mono<Version> put = key.startsWith(OWNED) ? topic.put(key, value, Put.owned()) : topic.put(key, value);
+        return (value.isEmpty() ? topic.remove(key) : put)
+                .doOnNext(version -> versions.put(version.timestamp(), version))
+                .map(Version::timestamp)
+                .onErrorComplete(WriteRefusedException.class)
+                .blockOptional(Duration.ofSeconds(1))
+                .orElse(0L);
     }
 
     @Override
-    public void whenLastIsHeld(String ack, Consumer<Set<String>> confirmed) {
+    public void whenHeld(long timestamp, String ack, Consumer<Set<String>> confirmed) {
         node.topic(spec)
-                .whenHeldBy(Objects.requireNonNull(last), ack(ack), Duration.ofSeconds(20))
+                .whenHeldBy(Objects.requireNonNull(versions.get(timestamp)), ack(ack), Duration.ofSeconds(20))
                 .onErrorComplete(GossipException.class)
                 .subscribe(held -> confirmed.accept(held.by()));
     }

@@ -10,22 +10,36 @@ import java.util.function.Consumer;
  */
 public interface TopicNode {
 
+    String OWNED = "owned";
+
     /** Returns the id of this run of the node. */
     String id();
 
     /** The ids of the other members. */
     Set<String> members();
 
-    void open();
+    /** Returns the ids of the nodes that have been members without a break since this time of the scheduler. */
+    Set<String> membersSince(long millis);
+
+    void open(int maxKeys);
+
+    default void open() {
+        open(100_000);
+    }
 
     /** Closes the topic, and then runs the action. */
     void close(Runnable closed);
 
-    /** Writes a value, or deletes the key if the value is empty; returns the timestamp of the write. */
+    /**
+     * Writes a value, or deletes the key if the value is empty. A key that begins with {@link #OWNED} has an owned
+     * value.
+     *
+     * @return the timestamp of the write; 0 if the topic is full
+     */
     long write(String key, String value);
 
-    /** Passes on the names of the members that confirm the last write. */
-    void whenLastIsHeld(String ack, Consumer<Set<String>> confirmed);
+    /** Passes on the names of the members that confirm a write of this node. */
+    void whenHeld(long timestamp, String ack, Consumer<Set<String>> confirmed);
 
     /** Subscribes to the converged state, and returns an action that cancels the subscription. */
     Runnable converged(String ack, Consumer<Map<String, String>> subscriber);

@@ -2,7 +2,6 @@ package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.InlineKey;
-import io.fluxgossip.time.SteppedTime;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -182,13 +181,11 @@ public final class Delivery implements Scheduler {
     }
 
     /**
-     * Gives each caller of a shared signal a thread for results, since one may block. The signal may end the node or a
-     * topic, so it does not depend on the application's scheduler, or on the progress of virtual time.
+     * Gives each caller of a shared signal a thread for results, since one may block. The signal ends a node or a
+     * topic, so it never waits for a scheduler of the application, which may be busy or stand still.
      */
     public Mono<Void> separately(Mono<Void> shared) {
-        return timers instanceof SteppedTime
-                ? shared
-                : shared.publishOn(Schedulers.fromExecutor(work -> execute(resultThreads, work)));
+        return applicationScheduler == null ? shared.publishOn(this) : shared;
     }
 
     // Results of calls

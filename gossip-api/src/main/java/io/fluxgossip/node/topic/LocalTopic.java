@@ -239,10 +239,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     /** Each caller gets a signal of its own, since it may block. The first wait is observed and logged. */
     private Mono<Void> awaitReadiness() {
-        Mono<Void> opened = readyGate().isOpen() ? Mono.empty() : readyGate().whenOpen();
-        return isReadyObserved.getAndSet(true)
-                ? opened
-                : inlet.observe("gossip.ready", opened).doOnSuccess(done -> logReady());
+        if (!isReadyObserved.getAndSet(true)) {
+            return inlet.observe("gossip.ready", readyGate().whenOpen()).doOnSuccess(opened -> logReady());
+        }
+        return readyGate().isOpen() ? Mono.empty() : readyGate().whenOpen();
     }
 
     private void logReady() {

@@ -421,10 +421,7 @@ public final class ExchangeInitiator {
             if (difference != null) {
                 sendWhatPeerLacks(sync, topic, difference);
             }
-            Message.StateRequest request = sync.streams().stateRequest(piece.topic());
-            if (request != null) {
-                topic.droppedValues().onStateReceived(peer, request.digest());
-            }
+
             repairs.checkPending(sync, topic);
         }
     }

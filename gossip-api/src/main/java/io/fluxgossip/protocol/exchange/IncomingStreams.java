@@ -67,11 +67,6 @@ final class IncomingStreams {
         return differences.get(topic);
     }
 
-    /** Returns the request of the state stream of a topic; null if none is running. */
-    Message.@Nullable StateRequest stateRequest(String topic) {
-        return stateStreams.get(topic);
-    }
-
     boolean hasStateStream(String topic) {
         return stateStreams.containsKey(topic);
     }

@@ -133,11 +133,19 @@ public final class PeerSyncs implements PullRequests {
         links.up().forEach(link -> PeerSync.of(link).sendNextRequest());
     }
 
-    /** Streams the dropped values of a topic from each owner that has returned, as soon as it is connected. */
+    /** Streams the dropped values of each owner that has returned, from that owner or from another peer. */
     public void restoreOwnedValues(OpenTopic topic) {
         topic.droppedValues().dueRequests().forEach((owner, known) -> {
-            PeerSync sync = with(owner);
-            if (sync.phase() != PeerSync.Phase.CONNECTING && !sync.streams().hasStateStream(topic.name())) {
+            List<NodeId> sources = topic.droppedValues().asksOwner() && peers.contains(owner)
+                    ? List.of(owner)
+                    : topic.recipients().all().stream()
+                            .filter(links::isConnected)
+                            .toList();
+            PeerSync sync =
+                    sources.isEmpty() ? null : with(sources.get(context.random().nextInt(sources.size())));
+            if (sync != null
+                    && sync.phase() != PeerSync.Phase.CONNECTING
+                    && !sync.streams().hasStateStream(topic.name())) {
                 sync.streamState(topic, known);
             }
         });

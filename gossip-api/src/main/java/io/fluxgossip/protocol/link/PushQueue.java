@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushQueue {
 
-    /** Largest number of probes, receipt requests and their answers that wait for one peer, which may be a relay. */
-    private static final int MAX_URGENT = 256;
+    /** Largest number of probes and acknowledgements that wait for one peer. */
+    private static final int MAX_URGENT = 64;
+
+    /** Largest number of messages about receipts that wait for one peer, which may be the relay for many members. */
+    private static final int MAX_RECEIPT_MESSAGES = 256;
 
     /** Largest number of repeated watermarks that are counted. Beyond it the counts begin again. */
     private static final int MAX_UNMOVED = 10_000;
@@ -147,9 +150,10 @@ public final class PushQueue {
         prunes.add(topic);
     }
 
-    /** Adds a message that is sent before all pushes. It is dropped if {@value #MAX_URGENT} are waiting. */
+    /** Adds a message that is sent before all pushes. It is dropped if too many are waiting. */
     public void addUrgent(Message.Notice notice) {
-        if (urgent.size() < MAX_URGENT) {
+        boolean isAboutReceipts = notice instanceof Message.ReceiptRequest || notice instanceof Message.ReceiptAnswer;
+        if (urgent.size() < (isAboutReceipts ? MAX_RECEIPT_MESSAGES : MAX_URGENT)) {
             urgent.add(notice);
         }
     }

@@ -171,6 +171,7 @@ final class Collector {
         }
 
         private void check() {
+            poll.forget(member -> !parts.roster.present().contains(member));
             long lateMillis = Math.max(startMillis, poll.progressMillis) + patienceMillis(topic.open);
             boolean isSettled =
                     poll.answers.values().stream().allMatch(answer -> answer == Receipt.HELD || answer.isRefusal());

@@ -198,8 +198,10 @@ final class StateInquiries {
         void restart() {
             proof.restart();
             isProofRunning = true;
+            polls.keySet().stream()
+                    .filter(poll -> poll.answerOf(member) == Receipt.HELD)
+                    .forEach(poll -> poll.record(member, Receipt.NO_ANSWER));
             polls.replaceAll((poll, phase) -> Phase.PROVING);
-            report(Receipt.NO_ANSWER);
             advance();
         }
 
@@ -215,7 +217,7 @@ final class StateInquiries {
                 return;
             }
             retriesSinceProgress = 0;
-            onProgress();
+            progressMillis = parts.context.nowMillis();
             if (isProofRunning && proof.isComplete()) {
                 isProofRunning = false;
                 polls.replaceAll(this::confirm);
@@ -239,18 +241,13 @@ final class StateInquiries {
             return Phase.PROVEN;
         }
 
-        private void onProgress() {
-            progressMillis = parts.context.nowMillis();
-            polls.keySet().forEach(poll -> poll.progressMillis = progressMillis);
+        private Stream<StatePoll> waitingPolls() {
+            return polls.keySet().stream().filter(poll -> polls.get(poll) != Phase.PROVEN);
         }
 
-        /** Passes the reason for a delay to the polls that wait. */
+        /** Passes on the reason for a delay. */
         private void report(Receipt reason) {
-            polls.forEach((poll, phase) -> {
-                if (phase != Phase.PROVEN) {
-                    poll.record(member, reason);
-                }
-            });
+            waitingPolls().forEach(poll -> poll.record(member, reason));
         }
 
         /**
@@ -340,11 +337,11 @@ final class StateInquiries {
         private void onEvidence(ReceiptAnswer answer) {
             // If this node is the one that waits, a negative answer only names writes that need not be awaited.
             boolean isMemberBehind = answer.receipt() != Receipt.HELD && !proof.isAwaitingArrivals();
+            if ((answer.receipt() == Receipt.HELD && !proof.isAwaitingArrivals()) || proof.isCollecting()) {
+                waitingPolls().forEach(poll -> poll.progressMillis = parts.context.nowMillis());
+            }
             proof.applyAnswer(Objects.requireNonNull(question).request, answer);
             if (isMemberBehind) {
-                if (proof.isCollecting()) {
-                    onProgress();
-                }
                 awaitMember(answer.receipt());
                 return;
             }

@@ -111,6 +111,15 @@ public final class History {
         droppedUpTo = Math.max(droppedUpTo, timestamp);
     }
 
+    /** Removes the beginning of the mark, if all values in this range are held. */
+    void markRestored(long after, long upTo) {
+        if (after <= droppedAfter && upTo >= droppedUpTo) {
+            clearDropped();
+        } else if (after <= droppedAfter) {
+            droppedAfter = Math.max(droppedAfter, upTo);
+        }
+    }
+
     public void clearDropped() {
         droppedAfter = Long.MAX_VALUE;
         droppedUpTo = 0;

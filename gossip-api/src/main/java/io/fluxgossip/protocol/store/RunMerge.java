@@ -109,12 +109,25 @@ final class RunMerge {
                         .markRefused(history, entry.timestamp(), entry.key().longHash());
             }
             refuseOversized(acceptedUpTo);
+            if (history.hasDroppedValues() && !holdsEvents && isCompleteAndShown()) {
+                history.markRestored(segment.after(), segment.upTo());
+            }
             boolean hasGap = segment.after() > history.ranges().knownUpTo();
             long watermarkAfter = history.watermark();
             keyIndex.histories().retireIfFinished(history);
             keyIndex.adoptGcWatermark(Math.min(segment.gcWatermark(), maxTimestamp));
             return new MergeResult(
                     watermarkBefore, watermarkAfter, applied, duplicates, firstRefusal, hasGap, purgedWrites);
+        }
+
+        /**
+         * Whether the sender has dropped no value of the segment, and this node has stored them all for a present
+         * owner.
+         */
+        private boolean isCompleteAndShown() {
+            return !segment.hasDroppedValues()
+                    && firstRefusal == Refusal.NONE
+                    && keyIndex.histories().members().isPresent(history.origin());
         }
 
         /** Adopts the sender's mark: for the new tombstones, or for the whole segment if it has new events. */

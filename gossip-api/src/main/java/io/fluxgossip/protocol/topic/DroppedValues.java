@@ -16,18 +16,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Has the owned values of one topic fetched from their owner when it returns, if they were dropped while it was absent.
- * A dropped value leaves a tombstone of the same version, so digests and checksums do not show that it is missing.
- * Instead its {@link History} is marked, and segments pass that mark on with the tombstones.
+ * Has the owned values of one topic fetched when their owner returns, if they were dropped while it was absent. A
+ * dropped value leaves a tombstone of the same version, so digests and checksums do not show that it is missing.
+ * Instead its {@link History} is marked, and segments pass that mark on with the tombstones. A segment without the mark
+ * removes it.
  */
 public final class DroppedValues {
 
-    /** Time between two attempts to fetch the values of an owner. */
+    /** Time between two attempts to fetch the values. It doubles after every fourth attempt, up to 32 s. */
     private static final long RETRY_MILLIS = 1_000;
 
     private final Replica replica;
     private final Peers peers;
     private final Alarm alarm;
+    private int attempts;
 
     DroppedValues(CoreContext context, String topic, Replica replica, Peers peers) {
         this.replica = replica;
@@ -38,8 +40,7 @@ public final class DroppedValues {
     /** Returns the marked histories of present members. */
     private Stream<History> due() {
         return replica.histories().values().stream()
-                .filter(history -> history.hasDroppedValues()
-                        && peers.contains(history.origin().life()));
+                .filter(history -> history.hasDroppedValues() && peers.isPresent(history.origin()));
     }
 
     /** Whether values of a present owner may be missing. */
@@ -58,7 +59,7 @@ public final class DroppedValues {
     /** Whether this write may be a value of a present owner that is held without the value. */
     public boolean mayLack(Version version) {
         return alarm.isArmed()
-                && peers.contains(version.origin().life())
+                && peers.isPresent(version.origin())
                 && replica.heldWrites().mayHaveDropped(version);
     }
 
@@ -77,7 +78,7 @@ public final class DroppedValues {
         alarm.onFired();
         Map<NodeId, Digest> requests = new TreeMap<>();
         due().forEach(history -> {
-            alarm.arm(RETRY_MILLIS);
+            alarm.arm(RETRY_MILLIS << Math.min(5, attempts / 4));
             if (!replica.capacity().hasRefusedForRoom()) {
                 NodeId owner = history.origin().life();
                 NavigableMap<NodeId, Long> known = new TreeMap<>(
@@ -86,15 +87,14 @@ public final class DroppedValues {
                 requests.put(owner, new Digest(known));
             }
         });
+        attempts = requests.isEmpty() ? 0 : attempts + 1;
         return requests;
     }
 
-    /** Removes the marks of the histories that their owner has sent completely, for a request with this digest. */
-    public void onStateReceived(NodeId peer, Digest requested) {
-        if (alarm.isArmed() && !replica.capacity().hasRefusedForRoom()) {
-            due().filter(history -> history.origin().life().equals(peer))
-                    .filter(history -> requested.watermark(history.origin()) <= history.droppedAfter())
-                    .forEach(History::clearDropped);
-        }
+    /**
+     * Whether this attempt goes to the owner. Every other one goes to any peer, since the owner may be out of reach.
+     */
+    public boolean asksOwner() {
+        return attempts % 2 == 1;
     }
 }

@@ -236,7 +236,7 @@ class MergedTopicTest {
 
     @Test
     void writersBeyondTheLast64AreForgottenAfterTwiceTheTimeThatDeletesAreRemembered() {
-        assertThat(bytesAfterDepartures(1_000, Duration.ofMinutes(30))).isLessThan(68 * 14);
+        assertThat(bytesAfterDepartures(1_000, Duration.ofHours(1))).isLessThan(68 * 14);
     }
 
     @Test

@@ -47,7 +47,7 @@ final class ConfirmationChecker implements Checker {
                 continue;
             }
             if (step.action() == Action.CONFIRM && write.writer.equals(instance)) {
-                confirm(topic, write, write.version, step.amount() % 5);
+                confirm(topic, write, write.version, step.amount() % 6);
             } else if (step.action() == Action.AWAIT) {
                 await(topic, write, write.version, instance);
             }
@@ -59,10 +59,16 @@ final class ConfirmationChecker implements Checker {
         long calledAt = world.now();
         List<Instance> members = world.members();
         List<Instance> holders = topic.holders();
-        Ack ack = List.of(Ack.all(), Ack.holders(), Ack.majority(), Ack.of(2), Ack.of(3))
+        Ack ack = List.of(
+                        Ack.all(),
+                        Ack.holders(),
+                        Ack.majority(),
+                        Ack.of(2),
+                        Ack.of(3),
+                        Ack.holders().orAlone())
                 .get(variant);
         long listed = 1L + caller.node.currentMembers().size();
-        long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L).get(variant);
+        long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L, 1L).get(variant);
         boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
         Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);
         waits.add(wait);
@@ -85,7 +91,7 @@ final class ConfirmationChecker implements Checker {
                             // "Ack.all(): Members that have failed or left do not count, unless all others have
                             // failed."
                             boolean mustSucceed = isEasy
-                                    && members.size() > 1
+                                    && (members.size() > 1 || variant == 5)
                                     && caller.isUp()
                                     && world.calmFor() > world.now() - calledAt
                                     && holders.stream()
