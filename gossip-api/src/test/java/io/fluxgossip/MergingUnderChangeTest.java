@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counters, sets and siblings while members pause, are cut off, depart or have no room. */
@@ -171,6 +172,43 @@ class MergingUnderChangeTest {
             cluster.advance(ofMillis(1));
 
             assertThat(restored.elements("admins")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, 30", "n1, 700", "n2, 30", "n2, 700"})
+    void elementThatWasAddedJustBeforeAPartitionAndRemovedDuringItStaysRemoved(String remover, int seconds) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(5, 1)) {
+            List<SetTopic<String, String>> groups = cluster.topics(GROUPS);
+            groups.get(0).add("admins", "ann").block(LIMIT);
+            cluster.advance(LIMIT);
+            cluster.partition("n4", "n5");
+            cluster.node(remover).topic(GROUPS).remove("admins", "ann").block(LIMIT);
+            cluster.advance(ofSeconds(seconds));
+
+            cluster.heal();
+            cluster.advance(ofMinutes(2));
+
+            assertThat(groups).allSatisfy(topic -> assertThat(topic.snapshot()).isEmpty());
+        }
+    }
+
+    @Test
+    void ownedSiblingThatOnlySomeMembersSawReplacedEndsEqualOnAll() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<SiblingsTopic<String, String>> notes = cluster.topics(NOTES.owned());
+            notes.get(0).put("todo", "first").block(LIMIT);
+            cluster.advance(LIMIT);
+            cluster.partition("n1");
+            notes.get(1).put("todo", "second").block(LIMIT);
+            cluster.advance(ofSeconds(4));
+            cluster.node("n2").leave().subscribe();
+            cluster.advance(ofMinutes(1));
+
+            cluster.heal();
+            cluster.advance(ofMinutes(1));
+
+            assertThat(notes.get(2).snapshot()).isEqualTo(notes.get(0).snapshot());
         }
     }
 }

@@ -59,10 +59,14 @@ public class MergingBenchmark {
     };
 
     private static MergedTopic counterOf(NodeId node) {
-        MergedTopic topic =
-                new MergedTopic(new MergeSettings(MergeKind.COUNTER, false, 0), CONFIG, ALL_PRESENT, (cell, fault) -> {
+        MergedTopic topic = new MergedTopic(
+                new MergeSettings(MergeKind.COUNTER, false, 0),
+                CONFIG,
+                ALL_PRESENT,
+                (cell, fault) -> {
                     throw fault;
-                });
+                },
+                () -> {});
         topic.onOpened(Cores.NOW, node, Replica.empty(CONFIG, node));
         return topic;
     }

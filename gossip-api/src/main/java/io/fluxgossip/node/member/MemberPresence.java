@@ -43,6 +43,11 @@ public final class MemberPresence implements WriterPresence {
         return member.isPresent() ? Status.PRESENT : Status.FAILED;
     }
 
+    @Override
+    public boolean deletesReplacedCells(NodeId member) {
+        return members.capabilitiesOf(member).deletesReplacedCells();
+    }
+
     /** Returns the number of failed members, which may still be running behind a partition. */
     @Override
     public int failedMemberCount() {

@@ -10,9 +10,9 @@ import io.fluxgossip.node.stream.ChangeFeed;
 import io.fluxgossip.node.stream.KeyedSubscription;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
-import io.fluxgossip.protocol.message.MemberState.Phase;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -52,8 +52,8 @@ public final class Members {
     private volatile long lastArrivalNanos;
     private volatile Census census = new Census(0, 0, 0, 0);
 
-    /** The phase that each member has announced, such as joining or leaving, by name. */
-    private final Map<String, Phase> phases = new ConcurrentHashMap<>();
+    /** The states as the core has reported them, by name. */
+    private final Map<String, MemberState> states = new ConcurrentHashMap<>();
 
     /** Whether this node belongs to a cluster. If so, every present member does too, since it has met this node. */
     private volatile boolean hasLocalNodeJoined;
@@ -103,7 +103,7 @@ public final class Members {
                 && (previous == null || !previous.isPresent() || !previous.id().equals(member.id()))) {
             lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
         }
-        phases.put(member.name(), memberState.phase());
+        states.put(member.name(), memberState);
 
         census = countMembers();
         incrementRevision();
@@ -137,7 +137,7 @@ public final class Members {
         if (member == null) {
             return;
         }
-        phases.remove(name);
+        states.remove(name);
         if (member.state() == MemberStatus.FAILED) {
             forgottenAddresses.add(member.address());
         }
@@ -158,9 +158,15 @@ public final class Members {
         return members.values().stream().filter(Member::isPresent).toList();
     }
 
-    /** Returns whether a member is present and belongs to a cluster, so that it may hold the data of the cluster. */
-    boolean isJoined(Member member) {
-        return member.isPresent() && (hasLocalNodeJoined || phases.get(member.name()) != Phase.JOINING);
+    private boolean isJoined(Member member) {
+        MemberState state = states.get(member.name());
+        return member.isPresent() && (hasLocalNodeJoined || state == null || !state.isJoining());
+    }
+
+    /** Returns the capabilities that a member has announced; none if it is unknown. */
+    Capabilities capabilitiesOf(NodeId member) {
+        MemberState state = states.get(member.name());
+        return new Capabilities(state == null ? 0 : state.capabilities());
     }
 
     /** Records that this node belongs to a cluster, which makes all present members joined. */

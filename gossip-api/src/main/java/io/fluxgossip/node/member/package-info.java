@@ -1,4 +1,4 @@
-/** The node's table of the other members, and the inquiries that compare the state of a topic with theirs. */
+/** The node's table of the other members, and the calls that wait for them. */
 @NullMarked
 package io.fluxgossip.node.member;
 

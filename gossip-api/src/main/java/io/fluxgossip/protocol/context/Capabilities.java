@@ -12,9 +12,10 @@ public record Capabilities(long bits) {
     public static final long RELAYS = 1;
     public static final long COMPARES_KEYS = 1 << 1;
     public static final long COLLECTS = 1 << 2;
+    public static final long DELETES_REPLACED_CELLS = 1 << 3;
 
     /** The capabilities of this version. */
-    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS);
+    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -29,5 +30,10 @@ public record Capabilities(long bits) {
     /** Whether the member serves requests for a collection in both directions, without having offered that. */
     public boolean collects() {
         return (bits & COLLECTS) != 0;
+    }
+
+    /** Whether the member deletes its owned cells of merging topics when other cells replace them. */
+    public boolean deletesReplacedCells() {
+        return (bits & DELETES_REPLACED_CELLS) != 0;
     }
 }

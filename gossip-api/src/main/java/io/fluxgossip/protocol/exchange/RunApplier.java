@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PullRequests;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.broadcast.RunSource;
@@ -19,9 +20,11 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.MergeResult;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,12 +118,37 @@ public final class RunApplier {
         return duplicates;
     }
 
-    /** Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. */
+    /**
+     * Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. The peer
+     * keeps a value with an owner or a lifetime unless it gets the delete itself, so that is sent too if it is
+     * remembered.
+     */
     private void notifyOfPurged(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> purged) {
         long gcWatermark = topic.replica().gcWatermark();
         Map<Long, Run> ends = new TreeMap<>(); // A faulty peer may have used one timestamp twice.
-        purged.forEach(write -> ends.put(write.timestamp(), Run.end(origin, write, gcWatermark)));
-        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(ends.values()))));
+        Map<Version, Run> deletes =
+                new TreeMap<>(Comparator.comparing(Version::origin).thenComparingLong(Version::timestamp));
+        for (DormantTombstone write : purged) {
+            ends.put(write.timestamp(), Run.end(origin, write, gcWatermark));
+            Version delete = topic.replica().heldWrites().purgedDeleteOf(write.keyHash());
+            if (delete != null && delete.compareTo(new Version(write.timestamp(), origin)) > 0) {
+                long timestamp = delete.timestamp();
+                DormantTombstone tombstone = new DormantTombstone(write.keyHash(), timestamp);
+                deletes.put(
+                        delete,
+                        new Run(
+                                delete.origin(),
+                                timestamp - 1,
+                                timestamp,
+                                List.of(),
+                                List.of(tombstone),
+                                timestamp - 1));
+            }
+        }
+        Stream.of(ends.values(), deletes.values())
+                .filter(runs -> !runs.isEmpty())
+                .forEach(runs ->
+                        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(runs)))));
     }
 
     /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */

@@ -1,9 +1,11 @@
 package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Garbage collection for a merging topic. Each writer has an entry of its own for a key, a <i>cell</i>, so without
@@ -24,7 +26,7 @@ interface CellCleanup {
     void onCellChanged(Slot slot, Entry entry, Cells before);
 
     /** Called before {@link #onCellChanged} with each update that removes the value of a cell. */
-    default void onValueRemoved(Update update) {}
+    default void onValueRemoved(Update update, @Nullable NodeId deleter) {}
 
     /** Removes cells from the {@link MergedStore} that only it has kept, and returns their slots. */
     default List<Slot> releaseKeptCells() {

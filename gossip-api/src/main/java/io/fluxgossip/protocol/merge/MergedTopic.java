@@ -7,6 +7,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,13 +52,17 @@ public final class MergedTopic {
     /** The cells that other cells have made redundant, with the time at which that was noticed; oldest first. */
     private final Map<Entry, Long> redundantSinceMillis = new LinkedHashMap<>();
 
-    /** The keys of owned cells that this node wrote before it reopened the topic. The next cleanup deletes them. */
-    private final Set<Bytes> staleOwnedCells = new LinkedHashSet<>();
+    /**
+     * Owned cells of this node that are replaced, or older than the opening of the topic. The next cleanup deletes
+     * them.
+     */
+    private final Set<Entry> staleOwnedCells = new LinkedHashSet<>();
 
     /** The cells that {@link #load} has merged, until the topic is opened. */
     private List<Entry> loaded = List.of();
 
-    private BooleanSupplier hasRefusedCells = () -> false;
+    /** Null until the topic is opened. */
+    private @Nullable Replica replica;
 
     /**
      * Creates an empty topic, which is filled by {@link #load} and {@link #onOpened}.
@@ -104,7 +108,7 @@ public final class MergedTopic {
     public List<Update> onOpened(long nowMillis, NodeId origin, Replica replica) {
         writers.onOpened(nowMillis, origin);
         replica.capacity().setReplacementTest(this::replacesHeldCell);
-        hasRefusedCells = replica::hasRefusedWrites;
+        this.replica = replica;
         List<Entry> held = new ArrayList<>();
         loaded.stream()
                 .filter(cell -> replica.get(cell.key()) == null)
@@ -134,6 +138,11 @@ public final class MergedTopic {
         }
     }
 
+    private @Nullable NodeId lastWriterOf(Bytes cellKey) {
+        HashedWrite last = replica == null ? null : replica.heldWrites().lastWriteOf(cellKey.longHash());
+        return last == null ? null : last.version().origin();
+    }
+
     /**
      * Applies changes of cells in the replica, and returns an update for each key whose merged value may have changed.
      * These updates contain no new entry: the reader gets that from the {@link #store}.
@@ -149,7 +158,7 @@ public final class MergedTopic {
                     && !previous.isTombstone()
                     && (entry == null || entry.isTombstone())
                     && isCell(previous)) {
-                cleanup.onValueRemoved(update);
+                cleanup.onValueRemoved(update, entry == null ? lastWriterOf(update.key()) : entry.origin());
             }
         }
         List<Entry> cells = cellUpdates.stream().flatMap(MergedTopic::cellAfter).toList();
@@ -199,13 +208,27 @@ public final class MergedTopic {
             cleanup.onCellChanged(slot, cell, before.apply(slot.key()));
             boolean isOwnedValue = cell.isOwned() && !cell.isTombstone();
             if (isOwnedValue && writers.isEarlierOwnWriter(writer, cell.origin())) {
-                staleOwnedCells.add(cell.key());
+                staleOwnedCells.add(cell);
             }
             for (Entry redundant : store.cellsOf(slot.key()).redundantCells(slot)) {
-                redundantSinceMillis.putIfAbsent(redundant, writers.nowMillis());
+                onRedundant(redundant);
             }
         });
         return slots.values();
+    }
+
+    /**
+     * An owned cell has no lifetime that would end it on the members that never see what has replaced it. So it does
+     * not expire locally, but is deleted by its owner, if that is of a version that does so.
+     */
+    private void onRedundant(Entry cell) {
+        if (!cell.isOwned() || !presence.deletesReplacedCells(cell.origin().life())) {
+            redundantSinceMillis.putIfAbsent(cell, writers.nowMillis());
+        }
+    }
+
+    private boolean isOwnedByThisNode(Entry cell) {
+        return cell.isOwned() && writers.isOwn(Slot.writerOf(cell.key()));
     }
 
     // Cleanup
@@ -226,12 +249,14 @@ public final class MergedTopic {
      * @param propagationMillis the longest time that a write takes to reach all members if there is no partition
      */
     public List<PendingWrite> collectCleanupWrites(long nowMillis, long propagationMillis) {
-        writers.startPass(nowMillis, propagationMillis, hasRefusedCells.getAsBoolean());
+        writers.startPass(nowMillis, propagationMillis, replica != null && replica.hasRefusedWrites());
         if (!presence.mayWrite()) {
             return List.of();
         }
         List<PendingWrite> writes = new ArrayList<>(cleanup.collectWrites());
-        staleOwnedCells.forEach(cellKey -> writes.add(new PendingWrite(cellKey, null)));
+        staleOwnedCells.stream()
+                .filter(cell -> replica != null && replica.holds(cell))
+                .forEach(cell -> writes.add(new PendingWrite(cell.key(), null)));
         staleOwnedCells.clear();
         return writes;
     }
@@ -247,7 +272,8 @@ public final class MergedTopic {
                 .map(Map.Entry::getKey)
                 .toList();
         toExpire.forEach(redundantSinceMillis::remove);
-        return toExpire;
+        toExpire.stream().filter(this::isOwnedByThisNode).forEach(staleOwnedCells::add);
+        return toExpire.stream().filter(cell -> !isOwnedByThisNode(cell)).toList();
     }
 
     // Writes of the application

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.WriterPresence.Status;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Garbage collection for a topic of registers or sets. Each writer keeps its last value for a key in an entry of its
@@ -62,19 +64,24 @@ final class RegisterCleanup implements CellCleanup {
         candidates.put(cell.key(), new Candidate(slot, cell, writers.nowMillis()));
     }
 
-    /** An old delete arrives without the age of what it has deleted, so the time of the partition has to decide. */
+    /**
+     * A member that deletes a cell has seen one of its values, so only a later one can be unseen. An old delete does
+     * not say which one its writer saw, so the time of the partition has to decide.
+     */
     @Override
-    public void onValueRemoved(Update update) {
+    public void onValueRemoved(Update update, @Nullable NodeId deleter) {
         Entry previous = Objects.requireNonNull(update.previous());
         Entry delete = update.entry();
         long writer = Slot.writerOf(previous.key());
         boolean wasUnseen = delete == null
-                ? !update.dropped() && writers.isWrittenWhileCutOff(previous)
-                : !delete.isSameWriteAs(previous)
-                        && !delete.origin().life().equals(previous.origin().life())
-                        && delete.isConcurrentWith(previous);
+                ? !update.dropped()
+                        && previous.seenMillis() != Entry.NONE_SEEN
+                        && writers.isWrittenWhileCutOff(previous)
+                : delete.isConcurrentWith(previous);
+        boolean isOfOtherNode =
+                deleter == null || !deleter.life().equals(previous.origin().life());
         boolean isResponsible = writers.isOwn(writer) || writers.statusOf(writer) != Status.PRESENT;
-        if (wasUnseen && isResponsible && !previous.expires()) {
+        if (wasUnseen && isOfOtherNode && isResponsible && !previous.expires()) {
             toRestore.put(previous.key(), previous);
         }
     }

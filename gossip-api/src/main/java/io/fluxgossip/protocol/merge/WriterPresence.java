@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.Capabilities;
 
 /**
  * The view of the membership that a merging topic needs to clean up the entries of departed writers. The node
@@ -21,6 +22,14 @@ public interface WriterPresence {
     }
 
     Status statusOf(NodeId node);
+
+    /**
+     * Whether another member deletes its owned cells when they are replaced; see
+     * {@link Capabilities#deletesReplacedCells}.
+     */
+    default boolean deletesReplacedCells(NodeId member) {
+        return false;
+    }
 
     /** Returns the number of members that are considered failed, and may return. */
     int failedMemberCount();

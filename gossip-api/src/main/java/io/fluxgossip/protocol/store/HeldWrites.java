@@ -68,6 +68,11 @@ public final class HeldWrites {
         return entry == null ? history.contains(timestamp) : entry.isTombstone() && entry.isOwned();
     }
 
+    /** Returns the version of the purged delete of a key; null if none is remembered. */
+    public @Nullable Version purgedDeleteOf(long keyHash) {
+        return keyIndex.purgedDeletes().versionOf(keyHash);
+    }
+
     /** Returns the highest timestamp of an origin that is held or covered by the watermark. */
     public long lastTimestampOf(NodeId origin) {
         History history = keyIndex.histories().forSending(origin);

@@ -53,7 +53,8 @@ class MergedCellSizeTest {
                 new MergeSettings(merge, false, 0),
                 TopicConfig.of("t"),
                 alone,
-                (entry, fault) -> fault.printStackTrace());
+                (entry, fault) -> fault.printStackTrace(),
+                () -> {});
         topic.onOpened(0, WRITER, Replica.empty(TopicConfig.of("t"), WRITER));
         return topic;
     }
