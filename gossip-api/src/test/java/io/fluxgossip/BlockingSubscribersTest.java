@@ -2,6 +2,7 @@ package io.fluxgossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.loop.UserThreads;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -124,5 +126,33 @@ class BlockingSubscribersTest {
                         .subscribeOn(Schedulers.parallel()))
                 .blockLast(LIMIT);
         await(run);
+    }
+
+    @Test
+    void callerThatBlocksAfterASharedSignalDelaysNoOtherCaller() {
+        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        GossipNode node = NodeSpec.of("test", "n")
+                .seeds(Seeds.fixed(new Address("elsewhere", 1)))
+                .timers(time)
+                .start(new NoNetwork())
+                .blockOptional(LIMIT)
+                .orElseThrow();
+        Topic<String, String> topic = node.topic(TestNodes.SPEC);
+        CountDownLatch signalled = new CountDownLatch(9);
+        Runnable block = () -> {
+            signalled.countDown();
+            await(end);
+        };
+        Topic<String, String> closing = node.topic(TopicSpec.of("closing", Codec.utf8(), Codec.utf8()));
+        closing.put("k", "v").block(LIMIT);
+        for (int i = 0; i < 3; i++) {
+            Stream.of(topic.ready(), closing.leave(), node.onDispose())
+                    .forEach(signal -> signal.subscribe(null, null, block));
+        }
+
+        time.advanceTimeBy(Duration.ofMinutes(3));
+        node.dispose();
+
+        await(signalled);
     }
 }

@@ -57,7 +57,7 @@ public final class Handovers {
     private Mono<String> missingOf(Flux<Effect.Progress> handover) {
         return handover.filter(progress -> progress.isLate() || progress.status() == WaitStatus.MET)
                 .next()
-                .mapNotNull(this::describeMissing)
+                .flatMap(progress -> Mono.justOrEmpty(describeMissing(progress)))
                 .onErrorReturn(NodeClosedException.class, "the node was closed meanwhile");
     }
 

@@ -98,4 +98,9 @@ public final class LackingWrites implements WriteTransfer {
     public void fetchFromOrigin(OpenTopic topic, Version version) {
         syncs.fetchFromOrigin(topic, version);
     }
+
+    @Override
+    public void fetchFromAnyPeer(OpenTopic topic, Version version) {
+        syncs.fetchFromAnyPeer(topic, version);
+    }
 }

@@ -93,18 +93,36 @@ public final class PeerSyncs implements PullRequests {
     }
 
     /**
-     * Requests a write that a caller waits for. The version may come from a client, so it is ignored unless a
-     * member can have made it.
+     * Requests a write that a caller waits for from its origin. The version may come from a client, so it is ignored
+     * unless a member can have made it.
      */
     void fetchFromOrigin(OpenTopic topic, Version version) {
         NodeId member = version.origin();
-        boolean isPossible = peers.contains(member)
-                && topic.mayWrite(member)
-                && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
-        if (isPossible && context.config().pulls() && !topic.mode().pushes()) {
+        if (peers.contains(member)
+                && mayFetch(member, topic, version)
+                && !topic.mode().pushes()) {
             with(member).gaps().addAwaited(topic.name(), version);
             with(member).sendNextRequest();
         }
+    }
+
+    /** Requests the history of an overdue write from a random peer, which also answers for a retired origin. */
+    void fetchFromAnyPeer(OpenTopic topic, Version version) {
+        List<NodeId> sources = topic.recipients().all().stream()
+                .filter(peer -> links.isConnected(peer) && mayFetch(peer, topic, version))
+                .toList();
+        if (!sources.isEmpty()) {
+            Digest known = Digest.of(version.origin(), topic.replica().knownUpTo(version.origin()));
+            tryRequest(
+                    sources.get(context.random().nextInt(sources.size())),
+                    new DigestRequest.Fragment(topic.name(), known));
+        }
+    }
+
+    private boolean mayFetch(NodeId peer, OpenTopic topic, Version version) {
+        return context.config().pulls()
+                && topic.mayWrite(peer)
+                && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
     }
 
     private boolean isConnectedOrMember(NodeId peer) {

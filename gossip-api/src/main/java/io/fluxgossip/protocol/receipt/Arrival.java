@@ -18,7 +18,10 @@ import java.util.Set;
  */
 public final class Arrival implements Wait.Machine {
 
+    /** Time after which other members are asked instead of the writer. The pause between their requests doubles. */
     private static final long WRITER_PATIENCE_MILLIS = 1_000;
+
+    private static final long MAX_PAUSE_MILLIS = 16_000;
 
     private final Wait wait;
     private final TopicWaits topic;
@@ -27,6 +30,8 @@ public final class Arrival implements Wait.Machine {
     /** The inquiry of the writer, and later that of all holders. */
     private final List<StateQuorum> inquiries = new ArrayList<>(0);
 
+    private final long startMillis;
+    private long fetchMillis;
     private long askHoldersMillis;
     private boolean isHeld;
 
@@ -34,6 +39,8 @@ public final class Arrival implements Wait.Machine {
         this.wait = wait;
         this.topic = topic;
         this.version = version;
+        startMillis = wait.now();
+        fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.windowMillis(true);
         if (!isReached(topic.open, version)) {
             wait.parts.transfer.fetchFromOrigin(topic.open, version);
         }
@@ -72,6 +79,11 @@ public final class Arrival implements Wait.Machine {
 
     private boolean isSuccessorHeld() {
         if (!isReached(topic.open, version)) {
+            if (wait.isDue(fetchMillis)) {
+                wait.parts.transfer.fetchFromAnyPeer(topic.open, version);
+                fetchMillis = wait.now() + Math.min(wait.now() - startMillis, MAX_PAUSE_MILLIS);
+                wait.wakeAt(fetchMillis);
+            }
             topic.awaitArrival(version, wait.wake);
             return false;
         }

@@ -96,8 +96,9 @@ final class CatchUp {
 
     void onPeerState(NodeId id, PeerState state) {
         Peer peer = peers.computeIfAbsent(id, absent -> new Peer());
-        boolean isNews = state.digest() == null ? isInbound || isAboutStart(state) : peer.phase != Phase.COMPARING;
-        if (isNews && peer.phase != Phase.DONE) {
+        if (isConclusive(state)
+                && peer.phase != Phase.DONE
+                && (peer.phase != Phase.COMPARING || state.digest() == null)) {
             if (peer.state == null || !Objects.equals(peer.state.digest(), state.digest())) {
                 progressMillis = wait.now();
             }
@@ -109,11 +110,15 @@ final class CatchUp {
         }
     }
 
-    /** Whether an exchange has compared the state at the start, or a later one. */
-    private boolean isAboutStart(PeerState state) {
-        return state.askedMillis() > startMillis
-                || (state.request() instanceof DigestRequest.Compare compare
-                        && compare.fingerprint().equals(startFingerprint));
+    /**
+     * Whether an exchange has compared the right state. Only a fingerprint shows refused entries, and equal states help
+     * a handover only if they are not older than its start.
+     */
+    private boolean isConclusive(PeerState state) {
+        Fingerprint compared = state.request() instanceof DigestRequest.Compare compare ? compare.fingerprint() : null;
+        return isInbound
+                ? compared != null || !replica.hasRefusedWrites()
+                : state.digest() != null || state.askedMillis() > startMillis || startFingerprint.equals(compared);
     }
 
     /**

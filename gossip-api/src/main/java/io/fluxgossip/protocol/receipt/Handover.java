@@ -7,12 +7,12 @@ import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -41,20 +41,15 @@ final class Handover implements Wait.Machine {
         LAST_COPIES
     }
 
-    /** The question whether any member has a topic open. */
-    private record CopyCheck(String topic, Poll poll, Tally tally) {
-        boolean isLastCopy() {
-            return tally.receipts().values().stream().allMatch(Receipt.NOT_OPEN::equals);
-        }
-    }
-
     private final Wait wait;
     private final Roster roster;
     private final Topics open;
     private final @Nullable String onlyTopic;
     private final long maxIdleMillis;
     private final Map<String, CatchUp> catchUps = new TreeMap<>();
-    private final List<CopyCheck> copyChecks = new ArrayList<>();
+
+    /** For the topics that may have no other copy, the question whether a second member holds them. */
+    private final Map<String, StateQuorum> copyChecks = new TreeMap<>();
 
     private Phase phase = Phase.WHILE_WRITING;
     private long progressMillis;
@@ -97,9 +92,14 @@ final class Handover implements Wait.Machine {
         }
         phase = Phase.LAST_COPIES;
         catchUps.values().stream()
-                .filter(catchUp -> !catchUp.isOpenAtAPeer() && hasValuesToPreserve(catchUp.topic))
+                .filter(catchUp -> !catchUp.isOpenAtAPeer())
+                .map(catchUp -> catchUp.topic)
+                .filter(Handover::hasValuesToPreserve)
                 .limit(MAX_LAST_COPY_CHECKS)
-                .forEach(catchUp -> beginCopyCheck(catchUp.topic));
+                .forEach(topic -> copyChecks.put(
+                        topic.name(),
+                        new StateQuorum(
+                                wait, wait.parts.waitsOf(topic), Inquiry.MEMBER_HOLDS_OURS, Quorum.of(2), null)));
         return checkCopies();
     }
 
@@ -135,34 +135,23 @@ final class Handover implements Wait.Machine {
     }
 
     /** A peer that does not have a topic open answers an exchange like one that holds the same, so it is asked. */
-    private void beginCopyCheck(OpenTopic topic) {
-        Poll poll = wait.parts.states.poll(wait.parts.waitsOf(topic), Inquiry.MEMBER_HOLDS_OURS, wait.wake);
-        copyChecks.add(new CopyCheck(topic.name(), poll, new Tally(wait, topic, Quorum.of(2), poll)));
-    }
-
     private WaitStatus checkCopies() {
-        for (CopyCheck check : List.copyOf(copyChecks)) {
-            boolean isOpenElsewhere = check.poll().answers.values().stream()
-                    .anyMatch(answer -> answer != Receipt.NOT_OPEN && answer != Receipt.NO_ANSWER);
-            if (isOpenElsewhere || !open.contains(check.topic())) {
-                check.poll().close();
-                copyChecks.remove(check);
-            } else {
-                check.tally().count(roster.present().all(), 0);
-            }
-        }
-        boolean isDecided = copyChecks.stream().allMatch(CopyCheck::isLastCopy);
-        return isDecided || wait.isDue(Math.min(progressMillis + LAST_COPY_CHECK_MILLIS, wait.lateMillis))
-                ? WaitStatus.MET
-                : WaitStatus.CAUGHT_UP;
+        boolean isDecided = copyChecks.entrySet().stream()
+                .filter(check ->
+                        open.contains(check.getKey()) && check.getValue().advance() == WaitStatus.ASKING)
+                .toList()
+                .isEmpty();
+        long limitMillis = Math.min(progressMillis + LAST_COPY_CHECK_MILLIS, wait.lateMillis);
+        return isDecided || wait.isDue(limitMillis) ? WaitStatus.MET : WaitStatus.CAUGHT_UP;
     }
 
     @Override
     public List<String> notes(WaitStatus status) {
         if (status == WaitStatus.MET) {
-            return copyChecks.stream()
-                    .filter(CopyCheck::isLastCopy)
-                    .map(CopyCheck::topic)
+            return copyChecks.entrySet().stream()
+                    .filter(check ->
+                            Set.copyOf(check.getValue().receipts().values()).equals(Set.of(Receipt.NOT_OPEN)))
+                    .map(Map.Entry::getKey)
                     .toList();
         }
         if (roster.present().isEmpty()) {
@@ -201,6 +190,6 @@ final class Handover implements Wait.Machine {
     @Override
     public void close() {
         catchUps.values().forEach(CatchUp::close);
-        copyChecks.forEach(check -> check.poll().close());
+        copyChecks.values().forEach(StateQuorum::close);
     }
 }

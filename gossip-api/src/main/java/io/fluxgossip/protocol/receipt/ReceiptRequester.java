@@ -29,15 +29,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Writes are batched: for each member and history, one request at a time is in flight. It lists the writes with the
  * hashes of their keys, and its answer applies to the listed writes only. A connection to the member fetches the
  * request with {@link #nextRequest}, so that it follows the pushes of its writes. A member that lacks a write answers
- * again when it has it. Since answers may be lost, a request is repeated after 1, 2, 4, 8 and then every 16 s.
+ * again when it has it. Since messages may be lost, an unanswered request is repeated twice as soon as its answer is
+ * late. Otherwise the pause doubles from 1 s to 16 s.
  */
 public final class ReceiptRequester {
 
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 16_000;
-
-    /** Number of early retries of a request that a relay has not answered. The last of them takes another route. */
-    private static final int RELAY_RETRIES = 2;
 
     private final Confirmations parts;
 
@@ -103,6 +101,7 @@ public final class ReceiptRequester {
             if (writes.question == null && pushedUpTo >= writes.awaited.firstKey()) {
                 ReceiptRouter.Question question = writes.createQuestion(pushedUpTo);
                 question.onSentTo(link.peer());
+                writes.retry.runIn(parts.router.answerMillis());
                 return question.request;
             }
         }
@@ -171,7 +170,7 @@ public final class ReceiptRequester {
         }
 
         private void ask() {
-            if (question == null && parts.router.routeTo(member, topic, 0).equals(member)) {
+            if (question == null && parts.router.prefersDirect(member)) {
                 parts.outbox.wake(member);
             } else if (question == null) {
                 createQuestion(Long.MAX_VALUE).send();
@@ -184,9 +183,11 @@ public final class ReceiptRequester {
                     ? question
                     : createQuestion(Long.MAX_VALUE);
             toSend.send();
-            retryDelayMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryDelayMillis);
-            boolean isEarly = !toSend.sentTo.contains(member) && toSend.attempts <= RELAY_RETRIES;
-            retry.runIn(isEarly ? parts.router.answerMillis() : retryDelayMillis);
+            boolean hasTriedBothRoutes = toSend.attempts >= ReceiptRouter.ATTEMPTS_PER_CYCLE;
+            if (hasTriedBothRoutes || toSend.attempts == 1) {
+                retryDelayMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryDelayMillis);
+            }
+            retry.runIn(hasTriedBothRoutes ? retryDelayMillis / 2 : parts.router.answerMillis());
         }
 
         void closeQuestion() {
@@ -245,6 +246,7 @@ public final class ReceiptRequester {
                     write.polls().forEach(poll -> poll.record(member, receipt));
                 }
                 if (write != null && receipt == Receipt.HELD) {
+                    retryDelayMillis = FIRST_RETRY_MILLIS;
                     remove(timestamp);
                 }
             });

@@ -40,7 +40,7 @@ final class ReceiptRouter {
     private static final int MAX_REMEMBERED = 4_096;
 
     /** Every third attempt uses the route that is not preferred. After it, the next relay is tried. */
-    private static final int ATTEMPTS_PER_CYCLE = 3;
+    static final int ATTEMPTS_PER_CYCLE = 3;
 
     /** Shortest time after which a member that has not answered is late. */
     private static final long MIN_ANSWER_MILLIS = 200;
@@ -89,17 +89,22 @@ final class ReceiptRouter {
         private final NodeId member;
         private final OpenTopic topic;
         private final Consumer<ReceiptAnswer> onAnswer;
+        private final boolean prefersDirect;
 
         Question(NodeId member, OpenTopic topic, ReceiptRequest request, Consumer<ReceiptAnswer> onAnswer) {
             this.member = member;
             this.topic = topic;
             this.request = request;
             this.onAnswer = onAnswer;
+            prefersDirect = prefersDirect(member);
             open.put(request.number(), this);
         }
 
+        /** Retries use both routes, since either may be broken without this node knowing. */
         void send() {
-            NodeId peer = routeTo(member, topic, attempts);
+            boolean triesOtherRoute = (attempts + 1) % ATTEMPTS_PER_CYCLE == 0;
+            List<NodeId> relays = prefersDirect == triesOtherRoute ? relaysTo(member, topic) : List.of();
+            NodeId peer = relays.isEmpty() ? member : relays.get(attempts / ATTEMPTS_PER_CYCLE % relays.size());
             onSentTo(peer);
             parts.outbox.send(peer, peer.equals(member) ? request : request.routed(request.number(), member));
         }
@@ -128,19 +133,11 @@ final class ReceiptRouter {
         }
     }
 
-    /**
-     * Returns the member or a relay. The member is preferred if it is connected, or if this node may keep connections
-     * to all members and is not dialling this one yet. Retries use both routes, since either may be broken unnoticed.
-     *
-     * @param attempt number of times that the request has been sent without an answer
-     */
-    NodeId routeTo(NodeId member, OpenTopic topic, int attempt) {
+    /** Whether a member is connected, or this node may keep connections to all and is not dialling this one yet. */
+    boolean prefersDirect(NodeId member) {
         boolean mayDial =
                 parts.roster.present().size() <= parts.context.config().maxLinks() && links.find(member) == null;
-        boolean prefersDirect = links.isConnected(member) || mayDial || links.isCongested();
-        boolean triesOtherRoute = (attempt + 1) % ATTEMPTS_PER_CYCLE == 0;
-        List<NodeId> relays = prefersDirect == triesOtherRoute ? relaysTo(member, topic) : List.of();
-        return relays.isEmpty() ? member : relays.get(attempt / ATTEMPTS_PER_CYCLE % relays.size());
+        return links.isConnected(member) || mayDial || links.isCongested();
     }
 
     /**

@@ -76,6 +76,7 @@ final class StateInquiries {
         return new StatePoll(topic, direction, /* isCollection= */ true, onChange);
     }
 
+    /** A poll about the whole state of a topic. */
     final class StatePoll extends Poll {
         private final TopicWaits topic;
         private final Function<NodeId, Subject> subjects;

@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.MemberReceipts;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,7 +127,7 @@ final class StateQuorum implements Wait.Machine {
 
     @Override
     public Map<NodeId, Receipt> receipts() {
-        return phase == Phase.COLLECTING ? Map.copyOf(collection.answers) : tally.receipts();
+        return phase == Phase.COLLECTING ? new LinkedHashMap<>(collection.answers) : tally.receipts();
     }
 
     @Override

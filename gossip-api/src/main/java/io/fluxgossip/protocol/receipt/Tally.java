@@ -80,7 +80,10 @@ final class Tally {
         if (isAlone || quorum.isMetBy(receipts, unknown, Receipt.HELD::equals)) {
             return WaitStatus.MET;
         }
+        boolean maySoonBeAlone =
+                quorum.orAlone() && (receipts.contains(Receipt.SUSPECTED) || receipts.contains(Receipt.NOT_CONNECTED));
         boolean isRefused = askMore(quorum.neededOf(members.size() + unknown))
+                && !maySoonBeAlone
                 && !receipts.contains(Receipt.NO_ANSWER)
                 && !quorum.isMetBy(receipts, unknown, receipt -> !receipt.isRefusal());
         return isRefused ? WaitStatus.REFUSED : WaitStatus.ASKING;

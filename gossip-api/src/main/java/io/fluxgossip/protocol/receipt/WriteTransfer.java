@@ -23,4 +23,7 @@ public interface WriteTransfer {
 
     /** Requests a write from its origin if the topic does not push, instead of leaving it to the next exchanges. */
     void fetchFromOrigin(OpenTopic topic, Version version);
+
+    /** Requests a write from any peer, since its origin may be gone or out of reach. */
+    void fetchFromAnyPeer(OpenTopic topic, Version version);
 }

@@ -1,8 +1,4 @@
-/**
- * Finds out which members hold a write, or the whole state of a topic, and answers such requests from other nodes. A
- * member's answer is a <i>receipt</i>: it holds the writes, or gives a reason why not. Start with {@link
- * io.fluxgossip.protocol.receipt.ReceiptDispatcher}.
- */
+/** Finds out who holds which writes, for acknowledgements, converged states, readiness and handovers. */
 @NullMarked
 package io.fluxgossip.protocol.receipt;
 
