@@ -108,7 +108,7 @@ final class ConfirmationChecker implements Checker {
                 caller,
                 "await",
                 write,
-                () -> topic.shown(caller).contains(write)
+                () -> (topic.shown(caller).contains(write) && topic.hasRoom(caller))
                         || (write.survives()
                                 && topic.hasRoom(caller)
                                 && !(topic.mayHaveEnded(caller, write)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  *
  * <ul>
  *   <li>{@code -Dstorm.on=COUNTERS,LIMITS} and {@code -Dstorm.off=CLOCKS} force {@link Feature}s on or off.
- *   <li>{@code -Dstorm.range=1000-3000} runs these seeds, one after the other.
+ *   <li>{@code -Dstorm.range=7,1000-3000} runs these seeds, one after the other.
  *   <li>{@code -Dstorm.list=true} lists all failing seeds by kind of violation, and reduces none.
  *   <li>{@code -Dstorm.kind=counters} reports only the kinds of violation that contain this text.
  * </ul>
@@ -51,8 +51,10 @@ class FeatureStormTest {
         if (range == null) {
             StormSeeds.each("storm of all features", SEEDS, run);
         } else {
-            String[] ends = range.split("-", -1);
-            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
+            Stream.of(range.split(",", -1))
+                    .map(part -> part.split("-", -1))
+                    .flatMapToLong(ends ->
+                            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
                     .forEach(run);
         }
         failing.forEach((kind, seeds) -> System.err.println(kind + ": " + seeds));

@@ -317,7 +317,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private long tolerance() {
         // A journal is dated "by the node's clock [...]: values with a time to live have aged since".
-        return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) ? world.clockJumps : 0);
+        // "A node without members takes a forward jump of its clock for time that has passed."
+        return EXPIRY_TOLERANCE + (plan.has(Feature.DURABLE) ? world.clockJumps : world.clockJumpsAlone);
     }
 
     /** Whether the members may have forgotten that this write has deleted or replaced a value. */

@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
-import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.storm.features.Step.Action;
@@ -155,7 +154,7 @@ final class WorkChecker implements Checker {
     private Mono<Void> mirror(Topics own, Mono<Void> stop) {
         if (beginsWithBarrier()) {
             return own.rows
-                    .converged(Ack.holders())
+                    .converged(Ack.holders().orAlone())
                     .next()
                     .takeUntilOther(stop)
                     .then(own.copy.mirror(own.rows.view().diffs(ofMillis(50)).takeUntilOther(stop)));
@@ -236,11 +235,8 @@ final class WorkChecker implements Checker {
     /** A mirror "keeps this topic equal to a source". */
     private void checkMirror(Map<String, String> rows) {
         topics.forEach((instance, own) -> {
-            // At the barrier, "a node whose other members have all failed emits nothing until one returns or joins".
-            boolean mayWait =
-                    beginsWithBarrier() && instance.node.currentHealth().state() == Health.State.ISOLATED;
             world.check(
-                    !instance.isUp() || mayWait || own.copy.snapshot().equals(rows),
+                    !instance.isUp() || own.copy.snapshot().equals(rows),
                     "work: mirror differs",
                     () -> instance + " has " + own.copy.snapshot() + " instead of " + rows);
         });

@@ -67,6 +67,9 @@ final class World implements AutoCloseable {
     /** Total distance by which the clocks of members have been moved. */
     long clockJumps;
 
+    /** The part of {@link #clockJumps} that nodes without members have made. */
+    long clockJumpsAlone;
+
     Storm.Phase phase = Storm.Phase.FAULTS;
 
     /** Number of nodes that have been started. */
@@ -123,6 +126,10 @@ final class World implements AutoCloseable {
 
     boolean areFaultsOver() {
         return phase != Storm.Phase.FAULTS;
+    }
+
+    private boolean isDelaying() {
+        return !cutSince.isEmpty() || instances().stream().anyMatch(this::isPaused);
     }
 
     boolean isPaused(Instance instance) {
@@ -220,7 +227,10 @@ final class World implements AutoCloseable {
             }
             default -> {
                 if (instance != null && instance.isUp() && !isPaused(instance)) {
-                    performOn(instance, step);
+                    boolean isDelaying = isDelaying();
+                    long before = now();
+                    performOn(instance, step); // A conditional write lets time pass until its topic is ready.
+                    delays += isDelaying ? now() - before : 0;
                 }
             }
         }
@@ -360,6 +370,7 @@ final class World implements AutoCloseable {
     private void setClock(Instance instance, long ahead) {
         if (!instance.isObserver()) {
             clockJumps += Math.abs(ahead - instance.clockAhead);
+            clockJumpsAlone += instance.listedSince.isEmpty() ? Math.abs(ahead - instance.clockAhead) : 0;
             largestClockError = Math.max(largestClockError, Math.abs(ahead));
         }
         instance.clockAhead = ahead;
@@ -420,9 +431,7 @@ final class World implements AutoCloseable {
     void advance(long millis) {
         for (long left = millis; left > 0; left -= TICK) {
             long tick = Math.min(left, TICK);
-            if (!cutSince.isEmpty() || instances().stream().anyMatch(this::isPaused)) {
-                delays += tick;
-            }
+            delays += isDelaying() ? tick : 0;
             cluster.advance(ofMillis(tick));
             observe();
         }
