@@ -7,7 +7,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
-import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
@@ -139,8 +138,7 @@ public final class MergedTopic {
     }
 
     private @Nullable NodeId lastWriterOf(Bytes cellKey) {
-        HashedWrite last = replica == null ? null : replica.heldWrites().lastWriteOf(cellKey.longHash());
-        return last == null ? null : last.version().origin();
+        return replica == null ? null : replica.heldWrites().lastWriterOf(cellKey.longHash());
     }
 
     /**

@@ -43,6 +43,12 @@ public final class HeldWrites {
         return delete == null ? null : new HashedWrite(keyHash, delete, /* ended= */ true);
     }
 
+    /** Returns the origin of the {@linkplain #lastWriteOf last write} to a key; null if none is held. */
+    public @Nullable NodeId lastWriterOf(long keyHash) {
+        HashedWrite last = lastWriteOf(keyHash);
+        return last == null ? null : last.version().origin();
+    }
+
     /**
      * Returns whether this write or a newer one to its key is held. If the key has no visible value on the sender, it
      * is enough that the value was dropped here, or that the write is old enough to have been purged.
