@@ -41,29 +41,16 @@ public final class Arrival implements Wait.Machine {
         this.version = version;
         startMillis = wait.now();
         fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.windowMillis(true);
-        if (!isReached(topic.open, version)) {
+        if (!TopicWaits.isReached(topic.open, version)) {
             wait.parts.transfer.fetchFromOrigin(topic.open, version);
         }
     }
 
-    /** Whether this node has stored the write, or knows all writes of its history up to it. */
-    static boolean isReached(OpenTopic topic, Version version) {
-        return topic.replica().watermark(version.origin()) >= version.timestamp()
-                || topic.replica().containsVersion(version)
-                || isKeyKnown(topic, version);
-    }
-
-    /** Whether this node can name the key of a write, because it holds the write or has recently replaced it. */
-    static boolean isKeyKnown(OpenTopic topic, Version version) {
-        return !topic.replica().holdsEvents()
-                && topic.replica().heldWrites().keyHashOf(version).isPresent();
-    }
-
     /** Whether this node has made the write, has stored exactly that write, or has received it as an event. */
     public static boolean hasArrived(OpenTopic topic, Version version) {
-        return isReached(topic, version)
+        return TopicWaits.isReached(topic, version)
                 && (version.origin().equals(topic.writer())
-                        || isKeyKnown(topic, version)
+                        || TopicWaits.isKeyKnown(topic, version)
                         || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false)))
                 && !topic.droppedValues().mayLack(version);
     }
@@ -78,7 +65,7 @@ public final class Arrival implements Wait.Machine {
     }
 
     private boolean isSuccessorHeld() {
-        if (!isReached(topic.open, version)) {
+        if (!TopicWaits.isReached(topic.open, version)) {
             if (wait.isDue(fetchMillis)) {
                 wait.parts.transfer.fetchFromAnyPeer(topic.open, version);
                 fetchMillis = wait.now() + Math.min(wait.now() - startMillis, MAX_PAUSE_MILLIS);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Digests come first since they are cheap however much is missing. Keys have to be compared since a covered write
  * may have been superseded by one that has not arrived.
  */
-final class CatchUp {
+final class CatchUp implements PeerState.Listener {
 
     /**
      * Time after which a peer is asked again: its answer may be lost, or list histories that have been retired since.
@@ -84,17 +84,18 @@ final class CatchUp {
         startMillis = wait.now();
         startFingerprint = replica.fingerprint();
         startDigest = replica.digest();
-        waits.catchUps.add(this);
+        waits.listeners.add(this);
     }
 
     /** Returns the present members to which this node is connected. */
-    static List<NodeId> connectedMembers(Confirmations parts) {
+    static List<NodeId> connectedMembers(ReceiptParts parts) {
         return parts.roster.present().all().stream()
                 .filter(parts.links::isConnected)
                 .toList();
     }
 
-    void onPeerState(NodeId id, PeerState state) {
+    @Override
+    public void onPeerState(NodeId id, PeerState state) {
         Peer peer = peers.computeIfAbsent(id, absent -> new Peer());
         if (isConclusive(state)
                 && peer.phase != Phase.DONE
@@ -218,7 +219,7 @@ final class CatchUp {
     }
 
     long progressMillis() {
-        return Math.max(progressMillis, keys.progressMillis);
+        return Math.max(progressMillis, keys.progressMillis());
     }
 
     /** Returns the number of values that the digest of a peer does not cover; empty if the peer has not answered. */
@@ -234,7 +235,7 @@ final class CatchUp {
     }
 
     void close() {
-        waits.catchUps.remove(this);
+        waits.listeners.remove(this);
         waits.cancel(wait.wake);
         keys.close();
     }

@@ -44,7 +44,7 @@ final class Collector {
     /** Up to this many requesters get their rounds without a pause, as if they asked by themselves. */
     private static final int FEW_REQUESTERS = 3;
 
-    private final Confirmations parts;
+    private final ReceiptParts parts;
     private final TopicWaits topic;
     private final Inquiry direction;
     private final Agenda.Task nextRound;
@@ -59,7 +59,7 @@ final class Collector {
     private record Request(
             NodeId peer, ReceiptRequest message, @Nullable Round round) {}
 
-    Collector(Confirmations parts, TopicWaits topic, Inquiry direction) {
+    Collector(ReceiptParts parts, TopicWaits topic, Inquiry direction) {
         this.parts = parts;
         this.topic = topic;
         this.direction = direction;
@@ -75,7 +75,7 @@ final class Collector {
     }
 
     /** Returns the nodes for which a {@link MemberReceipts} has a bit. */
-    static List<NodeId> membersAndSelf(Confirmations parts) {
+    static List<NodeId> membersAndSelf(ReceiptParts parts) {
         return Stream.concat(parts.roster.present().all().stream(), Stream.of(parts.context.self()))
                 .sorted()
                 .toList();
@@ -172,7 +172,7 @@ final class Collector {
 
         private void check() {
             poll.forget(member -> !parts.roster.present().contains(member));
-            long lateMillis = Math.max(startMillis, poll.progressMillis) + patienceMillis(topic.open);
+            long lateMillis = Math.max(startMillis, poll.progressMillis()) + patienceMillis(topic.open);
             boolean isSettled =
                     poll.answers.values().stream().allMatch(answer -> answer == Receipt.HELD || answer.isRefusal());
             if (!isSettled && parts.context.nowMillis() < lateMillis) {

@@ -21,11 +21,11 @@ final class CollectorChoice {
 
     private record Avoided(long untilMillis, boolean wasLate) {}
 
-    private final Confirmations parts;
+    private final ReceiptContext parts;
     private final OpenTopic topic;
     private final Map<NodeId, Avoided> avoided = new HashMap<>();
 
-    CollectorChoice(Confirmations parts, OpenTopic topic) {
+    CollectorChoice(ReceiptContext parts, OpenTopic topic) {
         this.parts = parts;
         this.topic = topic;
     }

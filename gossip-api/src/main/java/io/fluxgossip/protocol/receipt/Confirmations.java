@@ -4,6 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
+import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
@@ -13,6 +14,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,22 +39,14 @@ import java.util.Set;
  */
 public final class Confirmations {
 
-    final CoreContext context;
-    final Topics topics;
-    final Roster roster;
-    final KnownNodes nodes;
-    final ConnectionPool links;
-    final Outbox outbox;
-    final WriteTransfer transfer;
-    final Agenda agenda;
-    final ReceiptRouter router;
-    final ReceiptRequester writes;
-    final StateInquiries states;
+    private final ReceiptParts parts;
     private final ReceiptResponder responder;
 
     private final Map<Long, Wait> waits = new LinkedHashMap<>();
     private final Map<String, Set<Wait>> waitsByTopic = new HashMap<>();
-    private final Map<String, TopicWaits> openTopics = new HashMap<>();
+
+    /** The collections that this node serves for peers, by topic. */
+    private final Map<String, Map<Inquiry, Collector>> collectors = new HashMap<>();
 
     // The revisions that the waits have seen
     private int memberRevision;
@@ -67,26 +61,12 @@ public final class Confirmations {
             Outbox outbox,
             WriteTransfer transfer,
             RttEstimator roundTrips) {
-        this.context = context;
-        this.topics = topics;
-        this.roster = roster;
-        this.nodes = nodes;
-        this.links = links;
-        this.outbox = outbox;
-        this.transfer = transfer;
-        agenda = new Agenda(context);
-        router = new ReceiptRouter(this, roundTrips);
-        writes = new ReceiptRequester(this);
-        states = new StateInquiries(this);
+        parts = new ReceiptParts(context, topics, roster, nodes, links, outbox, transfer, roundTrips);
         responder = new ReceiptResponder(context, topics, links, outbox);
     }
 
     public ReceiptRequester writes() {
-        return writes;
-    }
-
-    TopicWaits waitsOf(OpenTopic topic) {
-        return openTopics.computeIfAbsent(topic.name(), name -> new TopicWaits(this, topic));
+        return parts.writes;
     }
 
     private Set<Wait> waitsFor(String topic) {
@@ -96,7 +76,7 @@ public final class Confirmations {
     // Calls of the node
 
     public void begin(long call, Goal goal) {
-        Wait wait = new Wait(this, call, goal);
+        Wait wait = goal.begin(parts, call);
         waits.put(call, wait);
         waitsByTopic
                 .computeIfAbsent(goal.topic(), topic -> new LinkedHashSet<>())
@@ -105,15 +85,14 @@ public final class Confirmations {
 
     /** Lets the wait for the readiness of a topic ask the members at once. */
     public void hurry(String topic) {
-        waitsFor(topic).forEach(wait -> wait.machine.hurry());
+        waitsFor(topic).forEach(wait -> wait.machine().hurry());
     }
 
     public void cancel(long call) {
         Wait wait = waits.remove(call);
         if (wait != null) {
             wait.close();
-            waitsByTopic.computeIfPresent(
-                    wait.goal.topic(), (topic, all) -> all.remove(wait) && all.isEmpty() ? null : all);
+            waitsByTopic.computeIfPresent(wait.topic, (topic, all) -> all.remove(wait) && all.isEmpty() ? null : all);
         }
     }
 
@@ -121,18 +100,23 @@ public final class Confirmations {
 
     public void receive(NodeId peer, Message.ReceiptRequest request) {
         NodeId target = request.target();
-        OpenTopic topic = topics.find(request.topic());
+        OpenTopic topic = parts.topics.find(request.topic());
         if (target != null) {
-            router.forwardRequest(peer, target, request);
+            parts.router.forwardRequest(peer, target, request);
         } else if (request.collection() != 0 && topic != null && topic.mayRead(peer)) {
-            waitsOf(topic).collectorFor(request).onRequest(peer, request);
+            collectors
+                    .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))
+                    .computeIfAbsent(
+                            StateProof.directionOfCollection(request),
+                            direction -> new Collector(parts, parts.waitsOf(topic), direction))
+                    .onRequest(peer, request);
         } else {
             responder.onRequest(peer, request);
         }
     }
 
     public void receive(NodeId peer, Message.ReceiptAnswer answer) {
-        router.onAnswer(peer, answer);
+        parts.router.onAnswer(peer, answer);
     }
 
     /** Passes on what the answer to an exchange of this node shows of the peer's topics. */
@@ -145,7 +129,7 @@ public final class Confirmations {
     /** Passes on the topics in which an exchange of the peer has shown equal states. Of others it shows nothing. */
     public void onAnswerSent(NodeId peer, List<DigestRequest> requests, Message.Answer answer) {
         if (!waits.isEmpty()) {
-            Map<String, PeerState> equal = PeerState.byTopic(context.nowMillis(), requests, answer);
+            Map<String, PeerState> equal = PeerState.byTopic(parts.context.nowMillis(), requests, answer);
             equal.forEach((topic, state) -> {
                 if (state.digest() == null) {
                     onPeerState(peer, topic, state);
@@ -155,10 +139,10 @@ public final class Confirmations {
     }
 
     private void onPeerState(NodeId peer, String name, PeerState state) {
-        TopicWaits topic = openTopics.get(name);
-        if (topic != null && roster.hasJoined()) {
-            topic.catchUps.forEach(catchUp -> catchUp.onPeerState(peer, state));
-            states.onPeerState(peer, name, state);
+        TopicWaits topic = parts.openTopics.get(name);
+        if (topic != null && parts.roster.hasJoined()) {
+            topic.listeners.forEach(listener -> listener.onPeerState(peer, state));
+            parts.states.onPeerState(peer, name, state);
         }
     }
 
@@ -172,28 +156,30 @@ public final class Confirmations {
     public void onTopicClosed(String topic) {
         List.copyOf(waitsFor(topic)).forEach(wait -> cancel(wait.call));
         waitsFor(Rights.MODES).forEach(wait -> wait.wake.run());
-        Optional.ofNullable(openTopics.remove(topic)).ifPresent(TopicWaits::close);
-        states.removeAll(subject -> subject.topic().equals(topic));
+        Optional.ofNullable(parts.openTopics.remove(topic)).ifPresent(TopicWaits::close);
+        Optional.ofNullable(collectors.remove(topic))
+                .ifPresent(all -> all.values().forEach(Collector::close));
+        parts.states.removeAll(subject -> subject.topic().equals(topic));
     }
 
     /** Called when a member reports that it does not have a topic open, so it no longer holds what it has confirmed. */
     public void onTopicClosedAt(NodeId member, String topic) {
-        states.onTopicClosedAt(member, topic);
+        parts.states.onTopicClosedAt(member, topic);
     }
 
     public void onDisconnected(NodeId peer) {
         responder.onDisconnected(peer);
-        writes.onDisconnected(peer);
+        parts.writes.onDisconnected(peer);
     }
 
     /** Stops asking the members that have departed. */
     public void onMembersChanged() {
-        states.removeAll(subject -> !roster.present().contains(subject.member()));
+        parts.states.removeAll(subject -> !parts.roster.present().contains(subject.member()));
         waits.values().forEach(wait -> wait.wake.run());
     }
 
     public void onTimer(long forMillis) {
-        agenda.onTimer(forMillis);
+        parts.agenda.onTimer(forMillis);
     }
 
     /** Answers the requests of peers whose writes have arrived. Called at the end of an input. */
@@ -203,17 +189,17 @@ public final class Confirmations {
 
     /** Runs the machines that the events of an input concern. Called at its end, after each input while any waits. */
     public void advance() {
-        boolean haveMembersChanged = memberRevision != roster.revision();
-        if (haveMembersChanged || linkRevision != links.revision()) {
+        boolean haveMembersChanged = memberRevision != parts.roster.revision();
+        if (haveMembersChanged || linkRevision != parts.links.revision()) {
             waits.values().stream()
-                    .filter(wait -> haveMembersChanged || wait.machine.followsConnections())
+                    .filter(wait -> haveMembersChanged || wait.machine().followsConnections())
                     .forEach(wait -> wait.wake.run());
         }
-        memberRevision = roster.revision();
-        linkRevision = links.revision();
-        agenda.run();
+        memberRevision = parts.roster.revision();
+        linkRevision = parts.links.revision();
+        parts.agenda.run();
         if (!waits.isEmpty()) {
-            context.defer(FollowUp.CONFIRMATIONS);
+            parts.context.defer(FollowUp.CONFIRMATIONS);
         }
     }
 }

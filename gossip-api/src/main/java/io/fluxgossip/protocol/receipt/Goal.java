@@ -17,18 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param lateAfterMillis the time after which progress is reported as late, and again at that interval
  * @param reportsEachChange whether each change of a receipt is reported as well
  */
-public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange, Plan plan) {
+public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange, Wait.Plan plan) {
 
     /** Stands for no time limit. */
-    public static final long NEVER_LATE = Long.MAX_VALUE / 2;
+    public static final long NEVER_LATE = Wait.NEVER_LATE;
 
-    /** Creates the machine that pursues a goal. */
-    @FunctionalInterface
-    interface Plan {
-        Wait.Machine begin(Wait wait, TopicWaits topic);
-    }
-
-    private Goal(String topic, Plan plan) {
+    private Goal(String topic, Wait.Plan plan) {
         this(topic, NEVER_LATE, false, plan);
     }
 
@@ -68,5 +62,9 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
 
     public Goal withEachChange() {
         return new Goal(topic, lateAfterMillis, true, plan);
+    }
+
+    Wait begin(ReceiptParts parts, long call) {
+        return new Wait(parts, call, topic, lateAfterMillis, reportsEachChange, plan);
     }
 }

@@ -141,7 +141,7 @@ final class Handover implements Wait.Machine {
                         open.contains(check.getKey()) && check.getValue().advance() == WaitStatus.ASKING)
                 .toList()
                 .isEmpty();
-        long limitMillis = Math.min(progressMillis + LAST_COPY_CHECK_MILLIS, wait.lateMillis);
+        long limitMillis = Math.min(progressMillis + LAST_COPY_CHECK_MILLIS, wait.lateMillis());
         return isDecided || wait.isDue(limitMillis) ? WaitStatus.MET : WaitStatus.CAUGHT_UP;
     }
 

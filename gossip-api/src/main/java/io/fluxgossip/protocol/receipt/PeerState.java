@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
@@ -76,5 +77,10 @@ record PeerState(
         return digest == null
                 || replica.expectedPeerState().expectedSum(digest).stream()
                         .anyMatch(sum -> OpenTopic.comparable(sum) == state);
+    }
+
+    /** Receives the state of a peer's topic. */
+    interface Listener {
+        void onPeerState(NodeId peer, PeerState state);
     }
 }

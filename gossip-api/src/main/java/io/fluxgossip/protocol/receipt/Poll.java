@@ -13,7 +13,7 @@ abstract class Poll {
     private final Runnable onChange;
 
     /** The last time at which a member has come closer to a confirmation; 0 if none has. */
-    long progressMillis;
+    private long progressMillis;
 
     Poll(Runnable onChange) {
         this.onChange = onChange;
@@ -30,6 +30,14 @@ abstract class Poll {
             start(member);
         }
         return answerOf(member);
+    }
+
+    final long progressMillis() {
+        return progressMillis;
+    }
+
+    final void onProgress(long nowMillis) {
+        progressMillis = nowMillis;
     }
 
     final Receipt answerOf(NodeId member) {

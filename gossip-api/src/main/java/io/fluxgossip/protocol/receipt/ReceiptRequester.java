@@ -37,7 +37,8 @@ public final class ReceiptRequester {
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 16_000;
 
-    private final Confirmations parts;
+    private final ReceiptContext parts;
+    private final ReceiptRouter router;
 
     /** The writes that each member has yet to confirm, by history. Neither level contains an empty value. */
     private final Map<NodeId, Map<HistoryId, Unconfirmed>> unconfirmed = new HashMap<>();
@@ -45,8 +46,9 @@ public final class ReceiptRequester {
     /** A write with the hash of its key, or {@link HashedWrite#UNKNOWN_KEY}, and the polls that wait for it. */
     private record Awaited(long keyHash, Set<Poll> polls) {}
 
-    ReceiptRequester(Confirmations parts) {
+    ReceiptRequester(ReceiptContext parts, ReceiptRouter router) {
         this.parts = parts;
+        this.router = router;
     }
 
     Poll poll(OpenTopic topic, Version version, Runnable onChange) {
@@ -101,7 +103,7 @@ public final class ReceiptRequester {
             if (writes.question == null && pushedUpTo >= writes.awaited.firstKey()) {
                 ReceiptRouter.Question question = writes.createQuestion(pushedUpTo);
                 question.onSentTo(link.peer());
-                writes.retry.runIn(parts.router.answerMillis());
+                writes.retry.runIn(router.answerMillis());
                 return question.request;
             }
         }
@@ -161,8 +163,8 @@ public final class ReceiptRequester {
         private void askAgainIfBlocked() {
             if (question == null
                     || !listIndexes.containsKey(awaited.firstKey())
-                    || (hasNewWrites && question.receipt.isRefusal())) {
-                if (question != null && question.receipt != Receipt.NO_ANSWER) {
+                    || (hasNewWrites && question.receipt().isRefusal())) {
+                if (question != null && question.receipt() != Receipt.NO_ANSWER) {
                     closeQuestion();
                 }
                 ask.runSoon();
@@ -170,24 +172,24 @@ public final class ReceiptRequester {
         }
 
         private void ask() {
-            if (question == null && parts.router.prefersDirect(member)) {
+            if (question == null && router.prefersDirect(member)) {
                 parts.outbox.wake(member);
             } else if (question == null) {
                 createQuestion(Long.MAX_VALUE).send();
-                retry.runIn(parts.router.answerMillis());
+                retry.runIn(router.answerMillis());
             }
         }
 
         private void retry() {
-            ReceiptRouter.Question toSend = question != null && question.receipt == Receipt.NO_ANSWER
+            ReceiptRouter.Question toSend = question != null && question.receipt() == Receipt.NO_ANSWER
                     ? question
                     : createQuestion(Long.MAX_VALUE);
             toSend.send();
-            boolean hasTriedBothRoutes = toSend.attempts >= ReceiptRouter.ATTEMPTS_PER_CYCLE;
-            if (hasTriedBothRoutes || toSend.attempts == 1) {
+            boolean hasTriedBothRoutes = toSend.attempts() >= ReceiptRouter.ATTEMPTS_PER_CYCLE;
+            if (hasTriedBothRoutes || toSend.attempts() == 1) {
                 retryDelayMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryDelayMillis);
             }
-            retry.runIn(hasTriedBothRoutes ? retryDelayMillis / 2 : parts.router.answerMillis());
+            retry.runIn(hasTriedBothRoutes ? retryDelayMillis / 2 : router.answerMillis());
         }
 
         void closeQuestion() {
@@ -227,9 +229,9 @@ public final class ReceiptRequester {
                 listIndexes.put(upTo, index);
             }
             hasNewWrites = false;
-            ReceiptRequest request = new ReceiptRequest(
-                    parts.router.nextNumber(), history.topic(), history.origin(), upTo, list, null, null);
-            question = parts.router.new Question(member, topic, request, this::onAnswer);
+            ReceiptRequest request =
+                    new ReceiptRequest(router.nextNumber(), history.topic(), history.origin(), upTo, list, null, null);
+            question = router.new Question(member, topic, request, this::onAnswer);
             return question;
         }
 

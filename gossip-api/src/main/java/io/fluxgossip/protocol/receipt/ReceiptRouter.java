@@ -45,7 +45,7 @@ final class ReceiptRouter {
     /** Shortest time after which a member that has not answered is late. */
     private static final long MIN_ANSWER_MILLIS = 200;
 
-    private final Confirmations parts;
+    private final ReceiptContext parts;
     private final ConnectionPool links;
     private final RttEstimator roundTrips;
 
@@ -59,7 +59,7 @@ final class ReceiptRouter {
 
     private record ForwardedRequest(NodeId requester, long originalNumber, NodeId target) {}
 
-    ReceiptRouter(Confirmations parts, RttEstimator roundTrips) {
+    ReceiptRouter(ReceiptContext parts, RttEstimator roundTrips) {
         this.parts = parts;
         this.links = parts.links;
         this.roundTrips = roundTrips;
@@ -83,9 +83,9 @@ final class ReceiptRouter {
         final Set<NodeId> sentTo = new HashSet<>();
 
         /** The latest answer; {@code NO_ANSWER} before the first. A member that lacks writes answers again. */
-        Receipt receipt = Receipt.NO_ANSWER;
+        private Receipt receipt = Receipt.NO_ANSWER;
 
-        int attempts;
+        private int attempts;
         private final NodeId member;
         private final OpenTopic topic;
         private final Consumer<ReceiptAnswer> onAnswer;
@@ -98,6 +98,14 @@ final class ReceiptRouter {
             this.onAnswer = onAnswer;
             prefersDirect = prefersDirect(member);
             open.put(request.number(), this);
+        }
+
+        Receipt receipt() {
+            return receipt;
+        }
+
+        int attempts() {
+            return attempts;
         }
 
         /** Retries use both routes, since either may be broken without this node knowing. */

@@ -59,11 +59,13 @@ final class StateInquiries {
     /** @param isCollector whether the member is also asked for the receipts of all others */
     record Subject(String topic, Inquiry direction, boolean isCollector, NodeId member) {}
 
-    private final Confirmations parts;
+    private final ReceiptContext parts;
+    private final ReceiptRouter router;
     private final Map<Subject, MemberInquiry> inquiries = new LinkedHashMap<>();
 
-    StateInquiries(Confirmations parts) {
+    StateInquiries(ReceiptContext parts, ReceiptRouter router) {
         this.parts = parts;
+        this.router = router;
     }
 
     /** Returns a poll whose answers apply to the state at the time at which a member is asked, or to a later one. */
@@ -82,13 +84,17 @@ final class StateInquiries {
         private final Function<NodeId, Subject> subjects;
 
         /** The receipts that came with the last confirmation of a collector; null if none did. */
-        @Nullable
-        MemberReceipts collected;
+        private @Nullable MemberReceipts collected;
 
         private StatePoll(TopicWaits topic, Inquiry direction, boolean isCollection, Runnable onChange) {
             super(onChange);
             this.topic = topic;
             this.subjects = member -> new Subject(topic.open.name(), direction, isCollection, member);
+        }
+
+        @Nullable
+        MemberReceipts collected() {
+            return collected;
         }
 
         @Override
@@ -165,7 +171,7 @@ final class StateInquiries {
         }
 
         private Receipt receipt() {
-            return question == null ? Receipt.NO_ANSWER : question.receipt;
+            return question == null ? Receipt.NO_ANSWER : question.receipt();
         }
 
         private boolean isAwaited() {
@@ -283,7 +289,7 @@ final class StateInquiries {
                 digestAskedMillis = Math.min(digestAskedMillis, parts.context.nowMillis());
                 parts.transfer.compare(member, topic);
             } else {
-                (question == null || question.receipt != Receipt.NO_ANSWER ? newQuestion() : question).send();
+                (question == null || question.receipt() != Receipt.NO_ANSWER ? newQuestion() : question).send();
             }
             scheduleRetry(0);
         }
@@ -291,12 +297,12 @@ final class StateInquiries {
         /** A member that may not read the topic gets an empty request, which reveals no keys. */
         private ReceiptRouter.Question newQuestion() {
             Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
-            long number = parts.router.nextNumber();
+            long number = router.nextNumber();
             int maxBytes = KeyComparison.maxListBytes(parts.context, parts.links.up(member));
             ReceiptRequest request = topic.mayRead(member)
                     ? proof.createRequest(number, maxBytes, /* isRetry= */ retriesSinceProgress > 0)
                     : new ReceiptRequest(number, topic.name(), parts.context.self(), 0);
-            question = parts.router.new Question(member, topic, request, this::onAnswer);
+            question = router.new Question(member, topic, request, this::onAnswer);
             return question;
         }
 
@@ -339,7 +345,7 @@ final class StateInquiries {
             // If this node is the one that waits, a negative answer only names writes that need not be awaited.
             boolean isMemberBehind = answer.receipt() != Receipt.HELD && !proof.isAwaitingArrivals();
             if ((answer.receipt() == Receipt.HELD && !proof.isAwaitingArrivals()) || proof.isCollecting()) {
-                waitingPolls().forEach(poll -> poll.progressMillis = parts.context.nowMillis());
+                waitingPolls().forEach(poll -> poll.onProgress(parts.context.nowMillis()));
             }
             proof.applyAnswer(Objects.requireNonNull(question).request, answer);
             if (isMemberBehind) {
@@ -364,7 +370,7 @@ final class StateInquiries {
             long roundMillis = proof.isCollecting()
                     ? Inquiry.pauseMillis(parts.roster.present().size())
                     : 0;
-            retry.runIn(roundMillis + (Math.max(minDelayMillis, parts.router.answerMillis()) << doublings));
+            retry.runIn(roundMillis + (Math.max(minDelayMillis, router.answerMillis()) << doublings));
         }
 
         /**

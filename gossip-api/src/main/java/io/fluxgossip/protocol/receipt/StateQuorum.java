@@ -99,13 +99,13 @@ final class StateQuorum implements Wait.Machine {
             return false;
         }
         Receipt receipt = collection.ask(best);
-        MemberReceipts result = receipt == Receipt.HELD ? collection.collected : null;
+        MemberReceipts result = receipt == Receipt.HELD ? collection.collected() : null;
         if (result != null && result.membersHash() == roster.present().hash()) {
             result.byNode(Collector.membersAndSelf(wait.parts)).forEach(this::accept);
             return true;
         }
         long pauseMillis = Inquiry.pauseMillis(roster.present().size());
-        long lateMillis = Math.max(askCollectorMillis, collection.progressMillis)
+        long lateMillis = Math.max(askCollectorMillis, collection.progressMillis())
                 + 2 * (pauseMillis + Collector.patienceMillis(topic.open));
         if (result != null && ++mismatches < MAX_MISMATCHES) {
             collection.close();

@@ -2,11 +2,8 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Inquiry;
-import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,27 +15,22 @@ import java.util.TreeMap;
 final class TopicWaits {
 
     final OpenTopic open;
-    final Set<CatchUp> catchUps = new LinkedHashSet<>();
+
+    /** Are passed the states of peers that exchanges show. */
+    final Set<PeerState.Listener> listeners = new LinkedHashSet<>();
+
     final CollectorChoice collectors;
 
-    private final Confirmations parts;
     private final Agenda.Task check;
-    private final Map<Inquiry, Collector> ownCollectors = new EnumMap<>(Inquiry.class);
     private final Set<Runnable> onNextChange = new LinkedHashSet<>();
 
     /** The tasks that wait for a write, by its origin and timestamp. */
     private final Map<NodeId, NavigableMap<Long, Set<Runnable>>> onArrival = new TreeMap<>();
 
-    TopicWaits(Confirmations parts, OpenTopic open) {
-        this.parts = parts;
+    TopicWaits(ReceiptContext parts, OpenTopic open) {
         this.open = open;
         this.check = parts.agenda.task(this::onChanged);
         this.collectors = new CollectorChoice(parts, open);
-    }
-
-    Collector collectorFor(Message.ReceiptRequest request) {
-        return ownCollectors.computeIfAbsent(
-                StateProof.directionOfCollection(request), direction -> new Collector(parts, this, direction));
     }
 
     /** Runs a task once, after the replica has applied or refused entries. */
@@ -75,8 +67,8 @@ final class TopicWaits {
         onArrival.forEach((origin, writes) -> writes.headMap(
                         open.replica().heldWrites().lastTimestampOf(origin), true)
                 .entrySet()
-                .removeIf(write ->
-                        Arrival.isReached(open, new Version(write.getKey(), origin)) && due.addAll(write.getValue())));
+                .removeIf(
+                        write -> isReached(open, new Version(write.getKey(), origin)) && due.addAll(write.getValue())));
         onArrival.values().removeIf(Map::isEmpty);
         if (!onArrival.isEmpty()) {
             open.onNextChange(check::runSoon);
@@ -84,8 +76,20 @@ final class TopicWaits {
         due.forEach(Runnable::run);
     }
 
+    /** Whether this node has stored the write, or knows all writes of its history up to it. */
+    static boolean isReached(OpenTopic topic, Version version) {
+        return topic.replica().watermark(version.origin()) >= version.timestamp()
+                || topic.replica().containsVersion(version)
+                || isKeyKnown(topic, version);
+    }
+
+    /** Whether this node can name the key of a write, because it holds the write or has recently replaced it. */
+    static boolean isKeyKnown(OpenTopic topic, Version version) {
+        return !topic.replica().holdsEvents()
+                && topic.replica().heldWrites().keyHashOf(version).isPresent();
+    }
+
     void close() {
         check.cancel();
-        ownCollectors.values().forEach(Collector::close);
     }
 }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One call of the node. It runs the {@link Machine} of its {@link Goal} after each event, and reports the progress. */
+/** One call of the node. It runs the {@link Machine} of its goal after each event, and reports the progress. */
 final class Wait {
+
+    /** Stands for no time limit. */
+    static final long NEVER_LATE = Long.MAX_VALUE / 2;
 
     /** Shortest time between two reports that a call is late. */
     private static final long MIN_REPEAT_MILLIS = 1_000;
@@ -45,30 +48,51 @@ final class Wait {
         default void close() {}
     }
 
+    /** Creates the machine, when the topic is open. */
+    @FunctionalInterface
+    interface Plan {
+        Machine begin(Wait wait, TopicWaits topic);
+    }
+
     private static final Machine TOPIC_NOT_OPEN = () -> WaitStatus.BEHIND;
 
-    final Confirmations parts;
+    final ReceiptParts parts;
     final long call;
-    final Goal goal;
+    final String topic;
 
     /** Runs the machine at the end of this input. */
     final Runnable wake;
 
-    Machine machine = TOPIC_NOT_OPEN;
-    long lateMillis;
+    private final long lateAfterMillis;
+    private final boolean reportsEachChange;
+    private final Plan plan;
+    private Machine machine = TOPIC_NOT_OPEN;
+    private long lateMillis;
 
     private final Agenda.Task task;
 
     private Effect.@Nullable Progress lastReport;
 
-    Wait(Confirmations parts, long call, Goal goal) {
+    Wait(ReceiptParts parts, long call, String topic, long lateAfterMillis, boolean reportsEachChange, Plan plan) {
         this.parts = parts;
         this.call = call;
-        this.goal = goal;
+        this.topic = topic;
+        this.lateAfterMillis = lateAfterMillis;
+        this.reportsEachChange = reportsEachChange;
+        this.plan = plan;
         task = parts.agenda.task(this::run);
         wake = task::runSoon;
-        lateMillis = parts.context.nowMillis() + goal.lateAfterMillis();
+        lateMillis = parts.context.nowMillis() + lateAfterMillis;
         wake.run();
+    }
+
+    Machine machine() {
+        return machine;
+    }
+
+    /** Returns the next time at which the call is reported as late. */
+    long lateMillis() {
+        return lateMillis;
     }
 
     long now() {
@@ -77,7 +101,7 @@ final class Wait {
 
     /** Runs the machine at a time, unless it runs before. */
     void wakeAt(long millis) {
-        task.runAt(millis < Goal.NEVER_LATE ? millis : Agenda.NEVER);
+        task.runAt(millis < NEVER_LATE ? millis : Agenda.NEVER);
     }
 
     /** Returns whether a time has come, and otherwise runs the machine again by then. */
@@ -89,16 +113,16 @@ final class Wait {
     }
 
     private void run() {
-        if (machine == TOPIC_NOT_OPEN && parts.topics.contains(goal.topic())) {
-            machine = goal.plan().begin(this, parts.waitsOf(parts.topics.get(goal.topic())));
+        if (machine == TOPIC_NOT_OPEN && parts.topics.contains(topic)) {
+            machine = plan.begin(this, parts.waitsOf(parts.topics.get(topic)));
         }
         WaitStatus status = machine.advance();
         boolean isLate = isDue(Math.min(lateMillis, machine.idleMillis()));
         if (isLate) {
-            lateMillis = now() + Math.max(MIN_REPEAT_MILLIS, goal.lateAfterMillis());
+            lateMillis = now() + Math.max(MIN_REPEAT_MILLIS, lateAfterMillis);
             wakeAt(lateMillis);
         }
-        if (isLate || status.isOutcome() || goal.reportsEachChange()) {
+        if (isLate || status.isOutcome() || reportsEachChange) {
             Effect.Progress report =
                     new Effect.Progress(call, status, isLate, machine.receipts(), machine.notes(status));
             if (isLate || !report.equals(lastReport)) {

@@ -61,7 +61,7 @@ final class WriteQuorum implements Wait.Machine {
         }
         if (!isHeldHere && arrival.advance() == WaitStatus.MET) {
             isHeldHere = true;
-            if (topic.open.replica().holdsEvents() || Arrival.isKeyKnown(topic.open, version)) {
+            if (topic.open.replica().holdsEvents() || TopicWaits.isKeyKnown(topic.open, version)) {
                 poll.forget(member -> poll.answerOf(member) != Receipt.HELD);
             } else {
                 wholeState = wait.parts.states.poll(topic, Inquiry.MEMBER_HOLDS_OURS, wait.wake);
