@@ -67,6 +67,35 @@ class DepartedNodesTest {
         }
     }
 
+    /**
+     * A counter keeps the counts of 64 departed writers apart. That of a writer that has returned is not among them.
+     */
+    @Test
+    void aCounterIsExactAfterTwoShortPartitionsWithManyDeparturesBetweenThem() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<CounterTopic<String>> hits = cluster.topics(HITS);
+            await(cluster, hits.get(2).add("page", 1_000));
+            cluster.advance(ofSeconds(5));
+            cluster.partition("n3");
+            cluster.advance(ofMinutes(1));
+            cluster.heal();
+            cluster.advance(ofMinutes(15));
+            for (int i = 0; i < 64; i++) {
+                GossipNode pod = cluster.add("pod-" + i);
+                await(cluster, pod.topic(HITS).add("page", 1).then(pod.ready()).then(pod.leave()));
+                cluster.advance(ofSeconds(10));
+            }
+            await(cluster, hits.get(1).add("page", 1));
+            cluster.advance(ofMinutes(15));
+            cluster.partition("n2", "n3");
+            await(cluster, hits.get(2).add("page", 1));
+            cluster.advance(ofMinutes(1));
+            cluster.heal();
+            cluster.advance(ofMinutes(2));
+            assertThat(hits).extracting(topic -> topic.get("page")).containsOnly(1_066L);
+        }
+    }
+
     @Test
     void journalReplayDoesNotAddAmountAlreadyMergedIntoBase() {
         MemoryStorage disks = new MemoryStorage(1);

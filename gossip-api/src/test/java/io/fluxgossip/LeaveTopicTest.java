@@ -89,6 +89,20 @@ class LeaveTopicTest {
     }
 
     @Test
+    void writeBeforeAReopenedTopicIsReadyKeepsOwnEarlierWrites() {
+        TopicSpec<String, String> pushed = TopicSpec.of("pushed", Codec.utf8(), Codec.utf8());
+        List<Topic<String, String>> topics = cluster.topics(pushed);
+        cluster.advance(Duration.ofSeconds(3));
+        recordOutcome(topics.get(0).put("earlier", "v").then(topics.get(0).leave()));
+        cluster.advance(Duration.ofSeconds(6));
+        Topic<String, String> again = leaver.topic(pushed);
+        recordOutcome(again.put("later", "v"));
+        cluster.advance(Duration.ofMillis(200));
+        assertThat(again.keys()).containsOnly("earlier", "later");
+        assertThat(topics.get(1).keys()).containsOnly("earlier", "later");
+    }
+
+    @Test
     void singleNodeLeavesTopicImmediately() {
         try (SimulatedCluster alone = SimulatedCluster.of(1, 1)) {
             Topic<String, String> topic = alone.nodes().get(0).topic(WORDS);
