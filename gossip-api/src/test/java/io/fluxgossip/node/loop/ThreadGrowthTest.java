@@ -86,15 +86,25 @@ class ThreadGrowthTest {
     @Test
     @Timeout(60)
     void tasksThatComputeGetFurtherThreadsOnlyIfTheyDoNotEnd() throws InterruptedException {
+        Semaphore computing = new Semaphore(0);
+        Thread.onSpinWait(); // Linked here, since a task that waits for the class loader would count as blocked.
         IntStream.range(0, BLOCKING)
                 .forEach(task -> threads.execute(() -> {
+                    computing.release();
                     while (!hasEnded) {
                         Thread.onSpinWait();
                     }
                 }));
 
+        int started = 0;
         for (int check = 0; check < 200; check++) {
-            checks.take().run();
+            Runnable next = checks.take();
+            // A thread that is still starting the next one is in native code, and would count as blocked.
+            while (started < Math.max(PROCESSORS, threadCount.get())) {
+                computing.acquire();
+                started++;
+            }
+            next.run();
             assertThat(threadCount).hasValueLessThanOrEqualTo(check < MAX_CHECKS ? PROCESSORS : PROCESSORS + 8);
         }
         assertThat(threadCount).hasValueGreaterThan(PROCESSORS);
