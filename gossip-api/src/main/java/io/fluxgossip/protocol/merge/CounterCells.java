@@ -169,11 +169,14 @@ final class CounterCells implements Cells {
      */
     boolean hasBaseInConflictWith(CounterCells earlier) {
         Count base = newestCounts().get(BASE_WRITER);
-        Map<Long, Count> replaced = earlier.newestCounts();
-        if (base == null || base.equals(replaced.get(BASE_WRITER))) {
+        if (base == null) {
             return false;
         }
+        Map<Long, Count> replaced = earlier.newestCounts();
         Count earlierBase = replaced.get(BASE_WRITER);
+        if (base.equals(earlierBase)) {
+            return false;
+        }
         replaced.values()
                 .removeIf(count -> count.isIncludedIn(earlierBase) || count.absorbedAtMinutes > base.dot.number());
         return !replaced.isEmpty() && !sum(replaced.values()).equals(BigInteger.valueOf(base.amount));
