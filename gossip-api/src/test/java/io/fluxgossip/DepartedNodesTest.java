@@ -46,23 +46,31 @@ class DepartedNodesTest {
         return cluster.restart(place);
     }
 
+    private static void addAThousandAndCutOffTheWriter(SimulatedCluster cluster, List<CounterTopic<String>> hits) {
+        await(cluster, hits.get(2).add("page", 1_000));
+        cluster.advance(ofSeconds(5));
+        cluster.partition("n3");
+        cluster.advance(ofMinutes(1));
+        cluster.heal();
+        cluster.advance(ofMinutes(15));
+    }
+
+    private static void addOneDuringAPartition(SimulatedCluster cluster, List<CounterTopic<String>> hits) {
+        cluster.partition("n2", "n3");
+        await(cluster, hits.get(2).add("page", 1));
+        cluster.advance(ofMinutes(1));
+        cluster.heal();
+        cluster.advance(ofMinutes(2));
+    }
+
     @Test
     void aCounterIsExactAfterTwoShortPartitionsThatAreFarApart() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
             List<CounterTopic<String>> hits = cluster.topics(HITS);
-            await(cluster, hits.get(2).add("page", 1_000));
-            cluster.advance(ofSeconds(5));
-            cluster.partition("n3");
-            cluster.advance(ofMinutes(1));
-            cluster.heal();
-            cluster.advance(ofMinutes(15));
+            addAThousandAndCutOffTheWriter(cluster, hits);
             await(cluster, hits.get(1).add("page", 1));
             cluster.advance(ofSeconds(5));
-            cluster.partition("n2", "n3");
-            await(cluster, hits.get(2).add("page", 1));
-            cluster.advance(ofMinutes(1));
-            cluster.heal();
-            cluster.advance(ofMinutes(2));
+            addOneDuringAPartition(cluster, hits);
             assertThat(hits).allMatch(topic -> Long.valueOf(1_002).equals(topic.get("page")));
         }
     }
@@ -74,12 +82,7 @@ class DepartedNodesTest {
     void aCounterIsExactAfterTwoShortPartitionsWithManyDeparturesBetweenThem() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
             List<CounterTopic<String>> hits = cluster.topics(HITS);
-            await(cluster, hits.get(2).add("page", 1_000));
-            cluster.advance(ofSeconds(5));
-            cluster.partition("n3");
-            cluster.advance(ofMinutes(1));
-            cluster.heal();
-            cluster.advance(ofMinutes(15));
+            addAThousandAndCutOffTheWriter(cluster, hits);
             for (int i = 0; i < 64; i++) {
                 GossipNode pod = cluster.add("pod-" + i);
                 await(cluster, pod.topic(HITS).add("page", 1).then(pod.ready()).then(pod.leave()));
@@ -87,11 +90,7 @@ class DepartedNodesTest {
             }
             await(cluster, hits.get(1).add("page", 1));
             cluster.advance(ofMinutes(15));
-            cluster.partition("n2", "n3");
-            await(cluster, hits.get(2).add("page", 1));
-            cluster.advance(ofMinutes(1));
-            cluster.heal();
-            cluster.advance(ofMinutes(2));
+            addOneDuringAPartition(cluster, hits);
             assertThat(hits).extracting(topic -> topic.get("page")).containsOnly(1_066L);
         }
     }
