@@ -2,10 +2,10 @@ package io.fluxgossip.mvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.rsocket.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,12 +72,14 @@ class KilledWriterTest {
         private long lastNanos;
         private long lastNumber;
 
-        Writer(String name, Duration fsync) throws IOException {
+        Writer(String name, Duration fsync) {
             this.name = name;
             this.fsync = fsync;
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                address = "127.0.0.1:" + free.getLocalPort();
-            }
+            address = "127.0.0.1:" + FreePorts.next();
+        }
+
+        private Path errorOutput() {
+            return directory.resolve(name + ".err");
         }
 
         void start() throws IOException {
@@ -95,7 +97,7 @@ class KilledWriterTest {
                     String.valueOf(fsync.toMillis())));
             writers.forEach(other -> command.add(other.address));
             Process process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(errorOutput().toFile())
                     .start();
             running = new Running(process, process.inputReader());
         }
@@ -106,7 +108,7 @@ class KilledWriterTest {
             Map<Long, Long> held = new HashMap<>();
             for (String line = out.readLine(); !"begins".equals(line); line = out.readLine()) {
                 if (line == null) {
-                    throw new IOException("the process has ended");
+                    throw new IOException(name + " has ended: " + Files.readString(errorOutput()));
                 }
                 held.put(number(line) % KilledWriter.KEYS, number(line));
             }

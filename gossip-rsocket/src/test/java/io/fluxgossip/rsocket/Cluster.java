@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,15 +68,6 @@ public final class Cluster implements AutoCloseable {
                 .timeout(limit, Mono.just(false))
                 .block();
         assertThat(met).as(what).isTrue();
-    }
-
-    /** Returns a loopback port on which nothing listens. */
-    static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new UncheckedIOException(none);
-        }
     }
 
     @Override

@@ -54,7 +54,7 @@ class ManyNodesTest {
     }
 
     private List<GossipNode> startAll() {
-        String seed = "127.0.0.1:" + Cluster.freePort();
+        String seed = "127.0.0.1:" + FreePorts.next();
         return Flux.range(0, NODES)
                 .flatMapSequential(number -> start(number, seed), NODES)
                 .doOnNext(cluster::own)

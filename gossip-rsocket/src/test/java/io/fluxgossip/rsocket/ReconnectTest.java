@@ -89,7 +89,7 @@ class ReconnectTest {
         try (Cluster cluster = new Cluster()) {
             GossipNode a = cluster.start("a", spec -> spec.meters(registry).node(node -> node.detection(FAST)));
             a.topic(SPEC);
-            int port = Cluster.freePort();
+            int port = FreePorts.next();
             GossipNode old = cluster.start("old", spec -> spec.bind("127.0.0.1", port));
             Cluster.awaitMet(a, "old");
             old.dispose();
@@ -109,8 +109,8 @@ class ReconnectTest {
     void twoNodesThatDialEachOtherKeepOneConnection() {
         try (Cluster cluster = new Cluster()) {
             for (int i = 0; i < 10; i++) {
-                int portOfA = Cluster.freePort();
-                int portOfB = Cluster.freePort();
+                int portOfA = FreePorts.next();
+                int portOfB = FreePorts.next();
                 GossipNode a = cluster.own(dialling("a" + i, portOfA, portOfB));
                 GossipNode b = cluster.own(dialling("b" + i, portOfB, portOfA));
                 Cluster.awaitMet(a, "b" + i);
@@ -141,8 +141,8 @@ class ReconnectTest {
     void diallingStopsAfterDuplicateConnectionIsClosed() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Cluster cluster = new Cluster()) {
-            int portOfA = Cluster.freePort();
-            int portOfD = Cluster.freePort();
+            int portOfA = FreePorts.next();
+            int portOfD = FreePorts.next();
             GossipNode a = cluster.own(dialling("a", portOfA, portOfD));
             GossipNode d = cluster.own(RSocketGossip.cluster("test")
                     .name("d")

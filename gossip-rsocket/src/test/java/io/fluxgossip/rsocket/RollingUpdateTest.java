@@ -73,7 +73,7 @@ class RollingUpdateTest {
     private List<GossipNode> start(int nodes, List<GossipNode> others, Fault... faults) {
         List<Fault> wrong = List.of(faults);
         List<Address> ports = IntStream.range(0, nodes)
-                .mapToObj(i -> new Address("127.0.0.1", Cluster.freePort()))
+                .mapToObj(i -> new Address("127.0.0.1", FreePorts.next()))
                 .toList();
         Address[] seeds = Stream.concat(others.stream().map(GossipNode::address), ports.stream())
                 .toArray(Address[]::new);
