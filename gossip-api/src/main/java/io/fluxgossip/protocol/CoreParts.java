@@ -55,6 +55,7 @@ final class CoreParts {
     final Topics topics;
     final ConnectionPool links;
     final Outbox outbox;
+    final PeerSelection selection;
     final Membership membership;
     final PeerSyncs syncs;
     final Confirmations confirmations;
@@ -76,7 +77,7 @@ final class CoreParts {
         KnownNodes nodes = new KnownNodes(config.self());
         links = new ConnectionPool(context, peers, nodes, this::createConversation);
         outbox = new Outbox(context, links);
-        PeerSelection selection = new PeerSelection(context, peers, links);
+        selection = new PeerSelection(context, peers, nodes, links);
         membership = new Membership(context, peers, nodes, selection, outbox);
         syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips);
         DivergenceRepairs repairs = new DivergenceRepairs(context);
@@ -89,7 +90,8 @@ final class CoreParts {
 
         // Pushes and exchanges
         pushTargets = new PushTargets(context, links, outbox);
-        pushScheduler = new PushScheduler(context, topics, links, outbox, pushTargets, syncs, confirmations.writes());
+        pushScheduler = new PushScheduler(
+                context, topics, links, nodes, selection, outbox, pushTargets, syncs, confirmations.writes());
         rounds = new Rounds(context, topics, selection, syncs, pushTargets);
         RunApplier runs = new RunApplier(context, clock, pushScheduler, syncs);
         responder = new ExchangeResponder(context, topics, links, membership, pushScheduler, rounds, repairs);

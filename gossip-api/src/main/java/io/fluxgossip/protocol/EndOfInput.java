@@ -1,11 +1,13 @@
 package io.fluxgossip.protocol;
 
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -58,7 +60,9 @@ final class EndOfInput {
             }
             case NEEDS -> {
                 parts.syncs.forgetDeparted();
-                parts.links.keep(parts.pushScheduler.requiredPeers());
+                List<List<NodeId>> needs = new ArrayList<>(parts.pushScheduler.requiredPeers());
+                needs.add(parts.selection.neighbours());
+                parts.links.keep(needs);
             }
             case CONNECTIONS -> {
                 parts.links.settle();

@@ -501,7 +501,7 @@ public final class GossipCore {
             case INITIAL_SYNC -> Optional.ofNullable(parts.links.nextToSync()).ifPresent(parts.syncs::compareAllTopics);
             case PEERS_FIRST -> parts.links.initialSync().onPeersFirstTimer();
             case RECONNECT -> parts.links.reconnect();
-            case IDLE_CHECK -> parts.links.closeIdle();
+            case IDLE_CHECK -> parts.links.closeIdle(!parts.selection.isLarge());
             case RETRY -> ifConnected(Objects.requireNonNull(timer.peer()), sync -> sync.onRetryTimer(timer.number()));
             case CONFIRMATIONS -> parts.confirmations.onTimer(timer.number());
         }

@@ -1,6 +1,7 @@
 package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -10,6 +11,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.testing.FaultyNetwork;
+import io.fluxgossip.testing.SimulatedCluster;
 import io.netty.util.ResourceLeakDetector;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -53,10 +56,10 @@ class ManyNodesTest {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
 
-    private List<GossipNode> startAll() {
+    private List<GossipNode> startAll(int count) {
         String seed = "127.0.0.1:" + FreePorts.next();
-        return Flux.range(0, NODES)
-                .flatMapSequential(number -> start(number, seed), NODES)
+        return Flux.range(0, count)
+                .flatMapSequential(number -> start(number, seed), count)
                 .doOnNext(cluster::own)
                 .collectList()
                 .blockOptional(LIMIT)
@@ -82,7 +85,7 @@ class ManyNodesTest {
 
     @Test
     void nodesFormClusterReplicateWriteAndDetectFailure() {
-        List<GossipNode> nodes = startAll();
+        List<GossipNode> nodes = startAll(NODES);
         printProgress("all are started");
         Cluster.await(
                 "all know each other",
@@ -106,5 +109,24 @@ class ManyNodesTest {
                         .filter(node -> node != nodes.get(1))
                         .allMatch(node -> node.currentMembers().size() == NODES - 2));
         printProgress("all others have noticed that one is gone");
+    }
+
+    /** Takes two minutes, since the connections of the start close only after a minute without use. */
+    @Test
+    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
+    void fiftyNodesKeepAsManyConnectionsAsInTheSimulation() {
+        Duration settled = Duration.ofMinutes(2);
+        startAll(50).forEach(node -> node.topic(SPEC));
+        Mono.delay(settled).block(LIMIT);
+        int real = network.links().size();
+        try (SimulatedCluster simulated = SimulatedCluster.of(50, 1)) {
+            simulated.topics(SPEC);
+            simulated.advance(settled);
+            int expected = simulated.nodes().stream()
+                    .mapToInt(node -> simulated.counts(node.id().name()).connections())
+                    .sum();
+            System.err.println("ends of connections among 50 nodes: " + real + ", simulated " + expected);
+            assertThat(real).isCloseTo(expected, withinPercentage(20));
+        }
     }
 }

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
  */
 final class MeteredCluster implements AutoCloseable {
 
-    /** Seconds between the start of a cluster and an event, so that the traffic of the start has ended. */
-    private static final int SETTLE_SECONDS = 60;
+    /** Seconds between the start of a cluster and an event, so that the connections of the start have closed. */
+    private static final int SETTLE_SECONDS = 90;
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
     private static final Counts NO_COUNTS = new Counts(0, 0, 0, 0);
@@ -96,7 +96,7 @@ final class MeteredCluster implements AutoCloseable {
         add(size);
     }
 
-    /** Starts all nodes with three seeds, lets a minute pass, and begins to count. */
+    /** Starts all nodes with three seeds, waits until the cluster has settled, and begins to count. */
     void settle(Consumer<GossipNode> onStart) {
         settle(size, onStart);
     }

@@ -59,7 +59,7 @@ final class Scenarios {
     /** Counts the fifth minute of a cluster without writes. */
     static void idle(MeteredCluster cluster, int topics) {
         cluster.settle(node -> topics(node, topics));
-        cluster.run(180);
+        cluster.run(150);
         cluster.begin();
         cluster.run(60);
         cluster.record("bytes-per-node-and-second", cluster.bytesPerNode() / 60);

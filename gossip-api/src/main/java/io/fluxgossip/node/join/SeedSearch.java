@@ -46,6 +46,9 @@ public final class SeedSearch {
     /** Maximum pause between two attempts at a seed while other members are up. */
     private static final long PAUSE_WITH_MEMBERS_MILLIS = 30_000;
 
+    /** Mean number of members that dial an address again at which the last attempt has failed, within one pause. */
+    private static final int MEMBERS_PER_DEAD_ADDRESS = 16;
+
     private static final int MAX_CONCURRENT_DIALS = 256;
 
     private static final int MAX_REPORTED_FAILURES = 3;
@@ -135,6 +138,12 @@ public final class SeedSearch {
         return members.presentCount() == 0;
     }
 
+    /** Decides at random whether this node makes the next attempt at one of so many dead addresses. */
+    private boolean isOwnTurn(int addresses) {
+        long dialling = (long) MEMBERS_PER_DEAD_ADDRESS * addresses;
+        return members.presentCount() <= dialling || random.nextInt(members.presentCount()) < dialling;
+    }
+
     /** Makes one attempt at a seed. Each attempt leads to the next, until the seed is removed from the list. */
     private void trySeed(Seed seed) {
         assert loop.isWithin();
@@ -144,6 +153,8 @@ public final class SeedSearch {
         }
         if (!isWorthDialling(seed.address)) {
             dialOtherAddressOf(seed.address);
+            scheduleRetry(seed);
+        } else if (seed.failure != null && !isOwnTurn(1)) {
             scheduleRetry(seed);
         } else if (pendingDials >= MAX_CONCURRENT_DIALS) {
             loop.schedule(() -> loop.submit(() -> trySeed(seed)), Backoff.SEARCH.millis(0));
@@ -186,7 +197,11 @@ public final class SeedSearch {
 
     /** Dials one of the forgotten members, if there is any, and schedules itself again with the longest pause. */
     private void dialForgottenMember() {
-        dialOneOf(members.forgottenAddresses().stream().map(Address::parse).toList());
+        List<Address> forgotten =
+                members.forgottenAddresses().stream().map(Address::parse).toList();
+        if (!forgotten.isEmpty() && isOwnTurn(forgotten.size())) {
+            dialOneOf(forgotten);
+        }
         loop.schedule(() -> loop.submit(this::dialForgottenMember), pauseMillis(Integer.MAX_VALUE));
     }
 

@@ -76,8 +76,8 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates) {
-        forwardingStrategy().onDuplicates(from, duplicates);
+    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
+        forwardingStrategy().onDuplicates(from, duplicates, hasHopCount);
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.link.PushQueue;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.receipt.ReceiptRequester;
@@ -40,6 +42,8 @@ public final class PushScheduler {
     private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
+    private final KnownNodes nodes;
+    private final PeerSelection selection;
     private final Outbox outbox;
     private final PushTargets targets;
     private final PullRequests pulls;
@@ -52,6 +56,8 @@ public final class PushScheduler {
             CoreContext context,
             Topics topics,
             ConnectionPool links,
+            KnownNodes nodes,
+            PeerSelection selection,
             Outbox outbox,
             PushTargets targets,
             PullRequests pulls,
@@ -59,6 +65,8 @@ public final class PushScheduler {
         this.context = context;
         this.topics = topics;
         this.links = links;
+        this.nodes = nodes;
+        this.selection = selection;
         this.outbox = outbox;
         this.targets = targets;
         this.pulls = pulls;
@@ -77,15 +85,19 @@ public final class PushScheduler {
         topic.missingUpdates().resetMinWait();
         strategies.put(
                 topic.name(),
-                topic.dissemination().read(new Strategies(context, topic.recipients(), links, topic, targets, pulls)));
+                topic.dissemination()
+                        .read(new Strategies(context, topic.recipients(), links, nodes, topic, targets, pulls)));
     }
 
-    /**
-     * Returns the distinct lists of peers to which topics in sync mode need connections, without the built-in topic.
-     */
+    /** Returns the distinct lists of peers to which topics need connections, without the built-in topic. */
     public List<List<NodeId>> requiredPeers() {
-        return requiredPeers.refresh(topic ->
-                topic.mode().pushes() && !topic.isBuiltIn() ? strategyOf(topic).requiredPeers() : List.of());
+        return requiredPeers.refresh(topic -> topic.isBuiltIn() ? List.of() : requiredPeersOf(topic));
+    }
+
+    private List<NodeId> requiredPeersOf(OpenTopic topic) {
+        return topic.mode().pushes()
+                ? strategyOf(topic).requiredPeers()
+                : selection.neighboursAmong(topic.recipients());
     }
 
     /** Has the connections that a topic needs computed again, after its mode or its recipients have changed. */
@@ -107,9 +119,9 @@ public final class PushScheduler {
     }
 
     /** Handles pushed segments that contained nothing new for this node. */
-    public void onDuplicates(PeerLink from, OpenTopic topic, List<Run> duplicates) {
+    public void onDuplicates(PeerLink from, OpenTopic topic, List<Run> duplicates, boolean hasHopCount) {
         if (topic.mode().pushes() && !duplicates.isEmpty()) {
-            strategyOf(topic).onDuplicates(from, duplicates);
+            strategyOf(topic).onDuplicates(from, duplicates, hasHopCount);
         }
     }
 

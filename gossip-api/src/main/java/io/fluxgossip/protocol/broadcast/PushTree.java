@@ -3,9 +3,13 @@ package io.fluxgossip.protocol.broadcast;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination.Tree;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Topology;
+import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
+import io.fluxgossip.protocol.membership.HashRings;
+import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,30 +52,36 @@ final class PushTree extends Strategy {
     private static final int MIN_HOPS_SAVED = 4;
 
     private final ConnectionPool links;
+    private final KnownNodes nodes;
     private final Tree tree;
     private final Set<NodeId> lazyPeers = new TreeSet<>();
     /** The route of the newest update of each remote origin; missing if that update did not arrive along the tree. */
     private final Map<NodeId, Route> routes = new HashMap<>();
     /** The cached neighbours in the overlay; null if they must be computed, as after a change of the members. */
     private @Nullable List<NodeId> neighbours;
+
+    /** The members from which the neighbours were last drawn on rings; empty if the overlay itself gave them. */
+    private List<NodeId> membersOnRings = List.of();
     /** The origin whose updates currently shape the tree; null before the first update. */
     private @Nullable NodeId shapingOrigin;
 
     private long lastShapedMillis;
 
-    /** The parent from which an update arrived, and the number of connections over which it has travelled. */
-    private record Route(NodeId from, int hops) {}
+    /** The parent from which an update arrived, the number of connections over which it has travelled, and when. */
+    private record Route(NodeId from, int hops, long arrivalMillis) {}
 
     PushTree(
             CoreContext context,
             Peers peers,
             ConnectionPool links,
+            KnownNodes nodes,
             OpenTopic topic,
             PushTargets targets,
             PullRequests pulls,
             Tree tree) {
         super(context, peers, topic, targets, pulls);
         this.links = links;
+        this.nodes = nodes;
         this.tree = tree;
         topic.missingUpdates().setMinWait(tree.graftAfter().toMillis());
     }
@@ -89,7 +100,7 @@ final class PushTree extends Strategy {
             if (tryToShapeTree(origin)) {
                 lazyPeers.remove(from);
             }
-            Route route = new Route(from, source.hops());
+            Route route = new Route(from, source.hops(), context.nowMillis());
             routes.put(origin, route);
             switchToNearestAnnouncer(origin, route);
         } else if (from != null) {
@@ -141,25 +152,33 @@ final class PushTree extends Strategy {
         if (isWorthwhile && areBothConnected && graft(announcer, held)) {
             lazyPeers.add(route.from());
             targets.prune(route.from(), topic);
-            routes.put(origin, new Route(announcer, hops));
+            routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
         }
     }
 
-    /** Prunes a redundant connection. An update that first arrived by an exchange shows no redundancy. */
+    /**
+     * Prunes a redundant connection. An update that first arrived by an exchange shows no redundancy, and neither does
+     * an old one, such as a new member forwards while it catches up.
+     */
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates) {
-        boolean isRedundant = duplicates.stream()
-                .map(Run::origin)
-                .anyMatch(origin -> tryToShapeTree(origin) && arrivedFromOtherPeer(origin, from.peer()));
+    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
+        boolean isRedundant = hasHopCount
+                && duplicates.stream()
+                        .map(Run::origin)
+                        .anyMatch(origin -> tryToShapeTree(origin) && arrivedFromOtherPeer(origin, from.peer()));
         if (isRedundant) {
             lazyPeers.add(from.peer());
             targets.prune(from.peer(), topic);
         }
     }
 
+    /** Whether the newest update of an origin has just arrived, and from another peer than {@code from}. */
     private boolean arrivedFromOtherPeer(NodeId origin, NodeId from) {
         Route route = routes.get(origin);
-        return route != null && !route.from().equals(from);
+        return route != null
+                && !route.from().equals(from)
+                && context.nowMillis() - route.arrivalMillis()
+                        <= topic.missingUpdates().maxPushDelayMillis();
     }
 
     /**
@@ -263,9 +282,39 @@ final class PushTree extends Strategy {
     private List<NodeId> neighbours() {
         List<NodeId> cached = neighbours;
         if (cached == null) {
-            cached = computeNeighbours(tree.overlay());
+            cached = drawNeighbours();
             neighbours = cached;
         }
         return cached;
+    }
+
+    /**
+     * Computes the neighbours. A random overlay is replaced by {@link HashRings}, unless a member cannot do that: with
+     * two different graphs, most updates would have to be grafted.
+     */
+    private List<NodeId> drawNeighbours() {
+        int degree = randomDegree(tree.overlay());
+        List<NodeId> before = membersOnRings;
+        membersOnRings = degree > 0 && nodes.allMembers(Capabilities::usesRings) ? peers.all() : List.of();
+        if (before.isEmpty() != membersOnRings.isEmpty()) {
+            lazyPeers.clear();
+        }
+        if (membersOnRings.isEmpty()) {
+            return computeNeighbours(tree.overlay());
+        }
+        // A departure splits the tree. All edges of the former neighbours become eager, which joins the parts again.
+        Predicate<NodeId> hasLostNeighbour =
+                node -> !HashRings.neighbours(node, before, degree).stream().allMatch(peers::contains);
+        if (!lazyPeers.isEmpty() && !before.stream().allMatch(peers::contains)) {
+            boolean hasLostOwn = hasLostNeighbour.test(context.self());
+            lazyPeers.removeIf(peer -> hasLostOwn || hasLostNeighbour.test(peer));
+        }
+        return HashRings.neighbours(context.self(), membersOnRings, degree);
+    }
+
+    /** Returns the degree of {@link Topology#randomRegular}, which only its name shows; 0 for any other topology. */
+    private static int randomDegree(Topology overlay) {
+        boolean isRandom = Topology.randomRegular(2).getClass().isInstance(overlay);
+        return isRandom ? Integer.parseInt(overlay.toString().substring("random".length())) : 0;
     }
 }

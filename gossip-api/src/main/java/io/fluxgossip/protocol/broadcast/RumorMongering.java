@@ -217,7 +217,7 @@ final class RumorMongering extends Strategy {
 
     /** Sends feedback for the segments that this node already had. */
     @Override
-    void onDuplicates(PeerLink from, List<Run> duplicates) {
+    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {
         for (Run run : duplicates) {
             if (!wasLearnedInThisRound(run.origin())) {
                 targets.announce(from.peer(), topic, run.origin());

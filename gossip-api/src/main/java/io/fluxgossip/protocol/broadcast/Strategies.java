@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.broadcast;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 
@@ -12,6 +13,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
     private final CoreContext context;
     private final Peers peers;
     private final ConnectionPool links;
+    private final KnownNodes nodes;
     private final OpenTopic topic;
     private final PushTargets targets;
     private final PullRequests pulls;
@@ -20,12 +22,14 @@ final class Strategies implements Dissemination.Cases<Strategy> {
             CoreContext context,
             Peers peers,
             ConnectionPool links,
+            KnownNodes nodes,
             OpenTopic topic,
             PushTargets targets,
             PullRequests pulls) {
         this.context = context;
         this.peers = peers;
         this.links = links;
+        this.nodes = nodes;
         this.topic = topic;
         this.targets = targets;
         this.pulls = pulls;
@@ -48,7 +52,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
 
     @Override
     public Strategy tree(Dissemination.Tree tree) {
-        return new PushTree(context, peers, links, topic, targets, pulls, tree);
+        return new PushTree(context, peers, links, nodes, topic, targets, pulls, tree);
     }
 
     @Override

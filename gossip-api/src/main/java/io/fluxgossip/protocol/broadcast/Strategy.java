@@ -74,7 +74,7 @@ abstract class Strategy {
     }
 
     /** Handles pushed segments that contained nothing new for this node. */
-    void onDuplicates(PeerLink from, List<Run> duplicates) {}
+    void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {}
 
     /** Handles an announcement of a peer's watermarks; by default, requests the writes that this node lacks. */
     void onAnnouncement(PeerLink from, Digest held, int hops) {

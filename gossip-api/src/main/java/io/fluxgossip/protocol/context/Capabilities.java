@@ -13,9 +13,11 @@ public record Capabilities(long bits) {
     public static final long COMPARES_KEYS = 1 << 1;
     public static final long COLLECTS = 1 << 2;
     public static final long DELETES_REPLACED_CELLS = 1 << 3;
+    public static final long USES_RINGS = 1 << 4;
 
     /** The capabilities of this version. */
-    public static final Capabilities OWN = new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS);
+    public static final Capabilities OWN =
+            new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -35,5 +37,10 @@ public record Capabilities(long bits) {
     /** Whether the member deletes its owned cells of merging topics when other cells replace them. */
     public boolean deletesReplacedCells() {
         return (bits & DELETES_REPLACED_CELLS) != 0;
+    }
+
+    /** Whether the member draws the random graph of a push tree from hash rings, once all members can. */
+    public boolean usesRings() {
+        return (bits & USES_RINGS) != 0;
     }
 }

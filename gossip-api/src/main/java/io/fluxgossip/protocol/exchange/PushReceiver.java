@@ -61,7 +61,7 @@ public final class PushReceiver {
             context.count(Counter.PUSHES_STALE, 1);
         }
         if (sync != null) {
-            pushScheduler.onDuplicates(sync.link(), topic, duplicates);
+            pushScheduler.onDuplicates(sync.link(), topic, duplicates, hasHopCount);
             repairs.checkPending(sync, topic);
         }
     }

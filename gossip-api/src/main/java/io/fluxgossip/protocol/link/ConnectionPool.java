@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * Decides which connections a node opens and closes. There are three kinds:
  *
  * <ul>
- *   <li><i>Kept</i> connections go to the peers that the push strategies of the open topics need, at most {@code
+ *   <li><i>Kept</i> connections go to the peers that the open topics and failure detection need, at most {@code
  *       maxLinks} of them. They are opened at once, and again if they close.
  *   <li><i>Temporary</i> connections are opened when there is a message for another peer, and closed when they are idle
- *       or their place is needed. At most {@code maxLinks} of these are opened. Kept connections that are no
- *       longer needed become temporary and may exceed that number, since closing them at once causes a storm of
- *       connections while a large cluster forms.
+ *       or their place is needed. At most {@code maxLinks} of these are opened. Kept connections that are no longer
+ *       needed become temporary and may exceed that number until the next idle check, since closing them at once causes
+ *       a storm of connections while a large cluster forms.
  *   <li>Other connections were opened by peers, and are left for them to close. If both ends could close a connection,
  *       messages on their way would be lost.
  * </ul>
@@ -118,6 +118,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return revision;
     }
 
+    @Override
     public boolean isKept(NodeId peer) {
         return kept.contains(peer);
     }
@@ -306,7 +307,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /**
      * Chooses the kept connections again, and opens those that are missing.
      *
-     * @param needs for each push strategy, the peers that it needs
+     * @param needs for each push strategy and for the rounds, the peers that they need
      */
     public void keep(List<List<NodeId>> needs) {
         for (PeerLink link : phases.notUp()) {
@@ -354,7 +355,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     private boolean isKept(PeerLink link) {
-        return kept.contains(link.peer());
+        return isKept(link.peer());
     }
 
     // Initial sync
@@ -424,20 +425,26 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     /**
-     * Closes temporary connections that were not used for {@code idleAfter}, nor for twice the time that probes take to
-     * visit all connections.
+     * Closes temporary connections that were not used for {@code idleAfter}, and those that exceed {@code maxLinks}.
+     *
+     * @param areProbed whether probes visit all connections in turn; each then stays open for two such passes
      */
-    public void closeIdle() {
+    public void closeIdle(boolean areProbed) {
         idleAlarm.onFired();
         context.defer(FollowUp.CONNECTIONS);
-        long twoPassesMillis =
-                2L * links.size() * context.config().detection().interval().toMillis();
+        long twoPassesMillis = areProbed
+                ? 2L * links.size() * context.config().detection().interval().toMillis()
+                : 0;
         long idleSince =
                 context.nowMillis() - Math.max(context.config().idleAfter().toMillis(), twoPassesMillis);
         for (PeerLink link : List.copyOf(temporary)) {
             if (link.isUp() && link.isQuiet() && link.usedMillis() <= idleSince) {
                 close(link);
             }
+        }
+        boolean mayClose = true;
+        while (mayClose && temporary.size() > context.config().maxLinks()) {
+            mayClose = closeLeastRecentlyUsed();
         }
     }
 

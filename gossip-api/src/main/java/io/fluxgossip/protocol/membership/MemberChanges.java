@@ -29,6 +29,8 @@ final class MemberChanges {
     /** Whether the set of present (alive or suspected) members may have changed. */
     private boolean presenceChanged;
 
+    private boolean capabilitiesChanged;
+
     MemberChanges(CoreContext context, MemberTable table, MemberUpdates updates, HeartbeatDetector heartbeats) {
         this.context = context;
         this.detection = context.config().detection();
@@ -41,9 +43,20 @@ final class MemberChanges {
     /** Applies a member state if it supersedes the stored one, or if the member is new. */
     void apply(MemberState claim) {
         Change change = table.merge(claim, context.nowMillis());
-        if (change == null) {
-            return;
+        if (change != null) {
+            updates.enqueue(claim.member().name());
+            onChanged(change);
         }
+    }
+
+    /** Makes a member alive again if this node has accused it only privately. */
+    void withdrawPrivateAccusation(Row row) {
+        if (row.isPrivate()) {
+            onChanged(table.withdrawAccusation(row, context.nowMillis()));
+        }
+    }
+
+    private void onChanged(Change change) {
         MemberState before = change.before();
         MemberState after = change.row().memberState();
         boolean hasRestarted = before != null && !before.member().equals(after.member());
@@ -55,9 +68,11 @@ final class MemberChanges {
         } else {
             heartbeats.forget(after.member());
         }
-        updates.enqueue(after.member().name());
         if (after.state() == MemberStatus.SUSPECTED) {
             suspicionAlarm.arm(1);
+        }
+        if (before != null && before.state() != after.state()) {
+            context.defer(FollowUp.NEEDS); // Suspected members are no neighbours.
         }
         if (before == null || before.isPresent() != after.isPresent() || hasRestarted) {
             presenceChanged = true;
@@ -69,9 +84,30 @@ final class MemberChanges {
     /** Counts a claim that repeats the current suspicion of a member, and gossips it if its accuser is new. */
     void confirmSuspicion(Row row, MemberState claim) {
         if (table.confirmSuspicion(row, claim, detection.confirmations())) {
-            updates.enqueue(claim.member().name());
-            armReview();
+            publish(row);
         }
+    }
+
+    /** Gossips the suspicion of a member, also if it was private so far. */
+    void publish(Row row) {
+        row.setPrivate(false);
+        updates.enqueue(row.memberState().member().name());
+        armReview();
+    }
+
+    /** Adopts the capabilities in a claim, which a baseline may have dropped from earlier ones. */
+    void learnCapabilities(MemberState claim) {
+        if (table.learnCapabilities(claim)) {
+            capabilitiesChanged = true;
+            context.defer(FollowUp.MEMBERS);
+        }
+    }
+
+    /** Returns whether the capabilities of a known member have changed since the last call. */
+    boolean takeCapabilitiesChanged() {
+        boolean changed = capabilitiesChanged;
+        capabilitiesChanged = false;
+        return changed;
     }
 
     /** Schedules the next check of the suspected members in a quarter of an interval, unless one is scheduled. */

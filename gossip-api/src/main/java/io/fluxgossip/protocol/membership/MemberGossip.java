@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * reported node becomes <i>pending</i> and is dialled, and its state is applied when a message of its own
  * arrives. A wrong claim about this node is refuted with a higher incarnation.
  *
+ * <p>When a partition heals, each side holds the other for failed. These accusations are ignored, since all nodes would
+ * probe all accused members. Instead, a node contacts the failed members that a returning peer reports as alive.
+ *
  * <p>A <i>stranger</i> is a member that no peer had reported, and that has sent nothing but its hello, the first
  * message on a connection. A <i>namesake</i> is another run of a node with this node's name.
  */
@@ -33,6 +36,9 @@ final class MemberGossip {
 
     /** Number of probe intervals for which a peer's differing fingerprint causes slices to be sent to it. */
     private static final int MISMATCH_INTERVALS = 4;
+
+    /** Number of probe intervals after the return of a failed member during which its accusations are ignored. */
+    private static final int RETURN_INTERVALS = 30;
 
     /** Largest number of strangers. Further nodes stay pending after their hello, until they send another message. */
     static final int MAX_STRANGERS = 1_024;
@@ -93,12 +99,12 @@ final class MemberGossip {
             batch.put(self);
         }
         // The peer is sent the claims that it may have to refute: another run under its name, or that it is not alive.
-        Row otherRun = row == null ? table.getByName(peer.name()) : null;
-        if (otherRun != null) {
-            batch.put(otherRun.memberState());
-        }
-        if (row != null && row.memberState().state() != MemberStatus.ALIVE) {
-            batch.put(row.memberState());
+        // A private suspicion is withheld, since any message of the suspect ends it.
+        Row named = table.getByName(peer.name());
+        boolean isRefutable =
+                named != null && (row == null || named.memberState().state() != MemberStatus.ALIVE);
+        if (named != null && isRefutable && !(named.isPrivate() && named.isPresent())) {
+            batch.put(named.memberState());
         }
         updates.addRecentChanges(batch, self);
         if (mayTablesDiffer) {
@@ -156,6 +162,7 @@ final class MemberGossip {
             boolean areTablesEqual = memberUpdates.fingerprint() == fingerprint(self);
             table.setReportedClusterSize(row, areTablesEqual ? table.clusterSize(self) : memberUpdates.size());
             row.setMismatchMillis(areTablesEqual ? 0 : context.nowMillis());
+            updates.onTablesCompared(areTablesEqual);
         }
     }
 
@@ -179,6 +186,9 @@ final class MemberGossip {
         }
         onMessageFrom(peer);
         receive(peer, claim);
+        if (row != null && claim.state() == MemberStatus.ALIVE) {
+            changes.withdrawPrivateAccusation(row);
+        }
         if (isUnexpected) {
             table.markStranger(peer);
         }
@@ -197,7 +207,7 @@ final class MemberGossip {
             receiveAboutSelf(peer, received);
             return;
         }
-        table.learnCapabilities(received);
+        changes.learnCapabilities(received);
         MemberState claim = table.downgradeHearsay(received);
         Row row = table.getByName(claim.member().name());
         boolean isFirstHand = claim.member().equals(peer) && claim.by().equals(peer);
@@ -205,6 +215,9 @@ final class MemberGossip {
                 row == null || !row.isPresent() || !row.memberState().member().equals(claim.member());
         if (isAbsent && received.state() == MemberStatus.FAILED) {
             return; // a node that is reported as failed is not worth dialling
+        }
+        if (claim.state() == MemberStatus.SUSPECTED && wasCutOff(claim.by())) {
+            return;
         }
         boolean isNewer = row == null || claim.supersedes(row.memberState());
         boolean hasLeft = claim.state() == MemberStatus.LEFT;
@@ -214,9 +227,23 @@ final class MemberGossip {
             addPending(claim);
         } else if (isNewer && !isUnknownAndLeft) {
             accept(claim);
+        } else if (claim.state() == MemberStatus.ALIVE && table.hasFailed(claim.member())) {
+            if (wasCutOff(peer)) {
+                // The member is on the peer's side of a partition that has healed. It refutes its failure when it is
+                // sent it.
+                messenger.connectOrContact(claim.member());
+            }
         } else if (row != null) {
             changes.confirmSuspicion(row, claim);
         }
+    }
+
+    /** Whether a member has failed or has just returned, so that its view is from the other side of a partition. */
+    private boolean wasCutOff(NodeId member) {
+        Row row = table.get(member);
+        return row != null
+                && row.wasFailedSince(context.nowMillis()
+                        - RETURN_INTERVALS * detection.interval().toMillis());
     }
 
     /** Applies a state that needs no further verification, unless it is outdated or the table is full. */

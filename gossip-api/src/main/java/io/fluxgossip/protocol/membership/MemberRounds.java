@@ -79,6 +79,9 @@ final class MemberRounds {
             heartbeats.incrementOwnCounter();
             suspicions.suspectSilent(heartbeats, health);
         }
+        if (health.isIsolated()) {
+            suspicions.suspectAllIfAnyIsSuspected();
+        }
         NodeId target = needsProbe ? selection.next() : null;
         if (target != null) {
             messenger.contact(target);
@@ -102,6 +105,18 @@ final class MemberRounds {
         table.all().forEach(row -> row.resetSince(context.nowMillis()));
     }
 
+    /** Restarts failure detection after an isolation, and contacts the members that this node has accused during it. */
+    void onIsolationEnded() {
+        heartbeats.resetSilence();
+        for (Row row : table.all()) {
+            if (row.isPrivate()) {
+                probes.cancel(row.memberState().member());
+                row.resetSince(context.nowMillis());
+                messenger.contact(row.memberState().member());
+            }
+        }
+    }
+
     /** Removes the members that failed or left at least {@link Detection#forgetAfter} ago, and observers sooner. */
     private void forgetLongAbsent() {
         for (Row row : table.absent()) {
@@ -121,7 +136,7 @@ final class MemberRounds {
     /** Removes a member if its status is {@code FAILED}, and returns whether it was removed. */
     boolean forgetIfFailed(NodeId member) {
         Row row = table.get(member);
-        if (row == null || row.memberState().state() != MemberStatus.FAILED) {
+        if (row == null || !table.hasFailed(member)) {
             return false;
         }
         forget(row);
@@ -129,9 +144,9 @@ final class MemberRounds {
     }
 
     /**
-     * Sometimes contacts a random failed member, so that the sides of a partition find each other again. The fewer
-     * members are left to try, the more often each does: always with one peer or none, and in a tenth of the rounds in
-     * a large cluster.
+     * Sometimes contacts a random failed member, so that the sides of a partition find each other again. All members
+     * together contact each failed one in about every second round, whatever their number. A node of a large cluster
+     * does it in at most a tenth of its rounds, and a node that is alone in each.
      */
     private void maybeContactFailedMember() {
         List<NodeId> failed = table.absent().stream()
@@ -139,7 +154,8 @@ final class MemberRounds {
                 .filter(state -> state.state() == MemberStatus.FAILED)
                 .map(MemberState::member)
                 .toList();
-        double probability = Math.min(1, 0.1 + 2.0 / (1 + table.presentCount()));
+        int present = table.presentCount();
+        double probability = Math.min(0.1 + 2.0 / (1 + present), failed.size() / Math.max(1.0, 2 * present));
         if (!failed.isEmpty() && context.random().nextDouble() < probability) {
             messenger.contact(failed.get(context.random().nextInt(failed.size())));
         }

@@ -58,6 +58,12 @@ final class MemberTable {
 
         private boolean isStranger;
 
+        /** When the member last became present again after it had failed; null if it never has. */
+        private @Nullable Long returnedMillis;
+
+        /** Whether only this node has accused the member, while it received no messages. That is not gossiped. */
+        private boolean isPrivate;
+
         /** The incarnation of this node that the member is known to have received; -1 if none. */
         private long deliveredIncarnation = -1;
 
@@ -106,6 +112,19 @@ final class MemberTable {
 
         Set<NodeId> accusers() {
             return accusers;
+        }
+
+        /** Whether the member has been failed at any time since then. */
+        boolean wasFailedSince(long millis) {
+            return memberState.state() == MemberStatus.FAILED || (returnedMillis != null && returnedMillis >= millis);
+        }
+
+        boolean isPrivate() {
+            return isPrivate;
+        }
+
+        void setPrivate(boolean value) {
+            isPrivate = value;
         }
 
         /**
@@ -233,6 +252,16 @@ final class MemberTable {
         return row != null && row.memberState.isObserver();
     }
 
+    boolean isSuspected(NodeId id) {
+        Row row = get(id);
+        return row != null && row.memberState.state() == MemberStatus.SUSPECTED;
+    }
+
+    boolean hasFailed(NodeId id) {
+        Row row = get(id);
+        return row != null && row.memberState.state() == MemberStatus.FAILED;
+    }
+
     int strangerCount() {
         return strangerCount;
     }
@@ -317,12 +346,22 @@ final class MemberTable {
             clearStrangerFlag(row);
             row.deliveredIncarnation = -1;
             row.lastSignOfLifeMillis = 0;
+            row.returnedMillis = null;
+        } else if (before.state() == MemberStatus.FAILED && next.isPresent()) {
+            row.returnedMillis = nowMillis;
         }
         row.memberState = hasRestarted ? next : next.announcing(before.capabilities());
         row.sinceMillis = nowMillis;
+        row.isPrivate = false;
         recordAccuser(row, next);
         addToTotals(next, 1);
         return new Change(row, before);
+    }
+
+    /** Makes a privately accused member alive again. No other node knows the accusation, so it needs no refutation. */
+    Change withdrawAccusation(Row row, long nowMillis) {
+        row.accusers.clear();
+        return replace(row, row.memberState.as(MemberStatus.ALIVE, row.memberState.member()), nowMillis);
     }
 
     private static void recordAccuser(Row row, MemberState claim) {

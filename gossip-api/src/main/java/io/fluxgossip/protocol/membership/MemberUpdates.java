@@ -26,6 +26,9 @@ final class MemberUpdates {
     /** SWIM's retransmit factor: an update is sent this many times log2 of the size of the cluster. */
     private static final int SENDS_PER_DOUBLING = 3;
 
+    /** Number of equal tables in a row after which the queued changes count as known to the cluster. */
+    private static final int EQUAL_TABLES_UNTIL_KNOWN = 4;
+
     private final CoreContext context;
     private final MemberTable table;
 
@@ -34,6 +37,8 @@ final class MemberUpdates {
 
     /** The name with which the previous slice ended, whichever peer received it; empty before the first slice. */
     private String lastSlicedName = "";
+
+    private long equalTablesInARow;
 
     MemberUpdates(CoreContext context, MemberTable table) {
         this.context = context;
@@ -45,6 +50,22 @@ final class MemberUpdates {
         int doublings = 64 - Long.numberOfLeadingZeros(table.presentCount() + 1L);
         sendsLeft.remove(name);
         sendsLeft.put(name, SENDS_PER_DOUBLING * doublings);
+        equalTablesInARow = 0;
+    }
+
+    /**
+     * Records whether a peer's table is equal to this node's. After several equal ones, the states of alive members are
+     * not sent any more; a peer that still lacks one is sent slices. Other states stay, since the comparison covers
+     * neither accusers nor the reason of an absence.
+     */
+    void onTablesCompared(boolean areEqual) {
+        equalTablesInARow = areEqual ? equalTablesInARow + 1 : 0;
+        if (equalTablesInARow == EQUAL_TABLES_UNTIL_KNOWN) {
+            sendsLeft.keySet().removeIf(name -> {
+                Row row = table.getByName(name);
+                return row != null && row.memberState().state() == MemberStatus.ALIVE;
+            });
+        }
     }
 
     /**
@@ -65,10 +86,10 @@ final class MemberUpdates {
         }
     }
 
-    /** Returns the state of another member; null if the member has been forgotten. */
+    /** Returns the state of another member; null if the member has been forgotten, or is accused privately. */
     private @Nullable MemberState stateToSend(String name) {
         Row row = table.getByName(name);
-        return row == null ? null : withRandomAccuser(row);
+        return row == null || row.isPrivate() ? null : withRandomAccuser(row);
     }
 
     /**
@@ -84,7 +105,9 @@ final class MemberUpdates {
             }
             Map.Entry<String, Row> next = rest.next();
             lastSlicedName = next.getKey();
-            batch.put(withRandomAccuser(next.getValue()));
+            if (!next.getValue().isPrivate()) {
+                batch.put(withRandomAccuser(next.getValue()));
+            }
         }
     }
 

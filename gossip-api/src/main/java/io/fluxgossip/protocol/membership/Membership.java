@@ -37,7 +37,7 @@ public final class Membership {
     private final Detection detection;
     private final MemberMessenger messenger;
     private final MemberTable table;
-    private final LocalHealth health = new LocalHealth();
+    private final LocalHealth health;
     private final LocalMember local;
     private final MemberChanges changes;
     private final HeartbeatDetector heartbeats;
@@ -54,6 +54,7 @@ public final class Membership {
         this.detection = context.config().detection();
         this.messenger = messenger;
         table = nodes.table();
+        health = new LocalHealth(context);
         MemberUpdates updates = new MemberUpdates(context, table);
         local = new LocalMember(updates);
         roster = new Roster(table, local, peers);
@@ -61,7 +62,13 @@ public final class Membership {
         changes = new MemberChanges(context, table, updates, heartbeats);
         suspicions = new Suspicions(context, table, changes);
         peers.setLeaveTest(this::hasLeft);
-        probes = new ProbeDetector(context, peers, table, suspicions, health, messenger);
+        probes = new ProbeDetector(
+                context,
+                new Helpers(context, peers, nodes, selection, messenger),
+                table,
+                suspicions,
+                health,
+                messenger);
         gossip = new MemberGossip(
                 context, peers.absences(), local, nodes, updates, changes, heartbeats, health, messenger);
         rounds = new MemberRounds(context, table, selection, probes, heartbeats, suspicions, health, messenger);
@@ -163,17 +170,19 @@ public final class Membership {
     }
 
     /**
-     * Sets {@link Peers} to the present members, at the end of an input. Returns whether the peers have changed.
+     * Sets {@link Peers} to the present members, at the end of an input. Returns whether the peers or their
+     * capabilities have changed.
      */
     public boolean updatePeers() {
-        if (!changes.takePresenceChanged()) {
+        boolean hasNewCapabilities = changes.takeCapabilitiesChanged();
+        if (!changes.takePresenceChanged() && !hasNewCapabilities) {
             return false;
         }
         List<NodeId> all = table.presentIds();
         int ownIndex = -1 - Collections.binarySearch(all, context.self());
         all.add(ownIndex, context.self());
         LiveView view = new LiveView(all);
-        if (view.peersOf(context.self()).equals(peers.all())) {
+        if (view.peersOf(context.self()).equals(peers.all()) && !hasNewCapabilities) {
             return false;
         }
         peers.set(view, context.nowMillis());
@@ -199,8 +208,16 @@ public final class Membership {
      * member. Returns whether the peer was unexpected: neither a present member nor reported by one.
      */
     public boolean onHello(MemberState peerState) {
-        return gossip.onHello(peerState);
-    }
+        boolean isUnexpected = gossip.onHello(peerState);
+ recordMessage();
+ return isUnexpected;
+ }
+
+ private void recordMessage() {
+ if (health.onMessage()) {
+ rounds.onIsolationEnded();
+ }
+ }
 
     /** Sets how long the address of a member must refuse connections before the member has failed. */
     public void setRefusalTimeout(Duration time) {
@@ -212,6 +229,7 @@ public final class Membership {
     /** Records a message of a peer, which shows that the peer is up. */
     public void onMessageFrom(NodeId peer) {
         probes.onMessageFrom(peer);
+        recordMessage();
         heartbeats.recordSignOfLife(peer);
         gossip.onMessageFrom(peer);
     }

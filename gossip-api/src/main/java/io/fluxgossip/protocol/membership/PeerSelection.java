@@ -10,23 +10,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the peer for the next exchange or probe. By default it works in <i>passes</i>: all peers once in random
- * order, then all again in another order. While no further connection may be opened, unconnected peers are
- * skipped, except in one of twenty rounds, so that an idle cluster opens few connections. With
- * {@link Selection#UNIFORM} each peer is drawn independently instead.
+ * order, then all again in another order. So that an idle cluster opens few connections, a pass skips peers:
+ *
+ * <ul>
+ *   <li>In a <i>large</i> cluster, where {@code maxLinks} does not suffice to connect all pairs, a node keeps
+ *       connections to its neighbours on {@link HashRings}, and skips the other peers except in one of 256 rounds. So
+ *       each member is probed by {@code maxLinks} others, and a join or a departure changes only that many connections.
+ *   <li>Otherwise it skips unconnected peers while no further connection may be opened, except in one of 20 rounds.
+ * </ul>
+ *
+ * <p>With {@link Selection#UNIFORM} each peer is drawn independently instead.
  */
 public final class PeerSelection {
 
     /** Number of rounds after which an unconnected peer may be selected although the connection limit is reached. */
     private static final int ROUNDS_PER_DIAL = 20;
 
+    /** Mean number of rounds after which a node of a large cluster selects a peer that is not its neighbour. */
+    private static final int ROUNDS_PER_DISTANT_PEER = 256;
+
+    /** With a lower {@code maxLinks}, push strategies may leave no room for neighbours, so none are kept. */
+    private static final int MIN_NEIGHBOURS = 8;
+
+    /** Number of neighbours among the members that hold a topic in async mode. */
+    private static final int NEIGHBOURS_PER_TOPIC = 4;
+
     private final CoreContext context;
     private final Peers peers;
+    private final MemberTable table;
     private final Connections connections;
 
     /** The connections of this node. */
     public interface Connections {
 
         boolean isConnected(NodeId peer);
+
+        /** Whether the connection to a peer stays open while it is idle. */
+        boolean isKept(NodeId peer);
 
         /** Whether this node may open another connection without closing one. */
         boolean hasRoom();
@@ -40,9 +60,10 @@ public final class PeerSelection {
 
     private int roundsSinceDial;
 
-    public PeerSelection(CoreContext context, Peers peers, Connections connections) {
+    public PeerSelection(CoreContext context, Peers peers, KnownNodes nodes, Connections connections) {
         this.context = context;
         this.peers = peers;
+        this.table = nodes.table();
         this.connections = connections;
     }
 
@@ -61,17 +82,23 @@ public final class PeerSelection {
 
     private NodeId nextInTurn() {
         roundsSinceDial++;
-        boolean mayDial = connections.hasRoom() || roundsSinceDial >= ROUNDS_PER_DIAL;
+        boolean mayDial = isLarge()
+                ? context.random().nextInt(ROUNDS_PER_DISTANT_PEER) == 0
+                : connections.hasRoom() || roundsSinceDial >= ROUNDS_PER_DIAL;
         NodeId next = nextInOrder();
         // A connected peer may be the first of this pass and the last of the next, so up to two passes are searched.
         int maxSkipped = 2 * peers.size();
-        for (int skipped = 0; !mayDial && !connections.isConnected(next) && skipped < maxSkipped; skipped++) {
+        for (int skipped = 0; !mayDial && !isRegularPeer(next) && skipped < maxSkipped; skipped++) {
             next = nextInOrder();
         }
         if (!connections.isConnected(next)) {
             roundsSinceDial = 0;
         }
         return next;
+    }
+
+    private boolean isRegularPeer(NodeId peer) {
+        return connections.isConnected(peer) && (!isLarge() || connections.isKept(peer));
     }
 
     /** Returns the next peer of the pass. Departed peers are skipped; new peers are included in the next pass. */
@@ -97,5 +124,41 @@ public final class PeerSelection {
             Collections.swap(order, i, context.random().nextInt(i + 1));
         }
         nextIndex = 0;
+    }
+
+    // Neighbours in a large cluster
+
+    /** Whether rounds go to the neighbours only, and so use no temporary connections. */
+    public boolean isLarge() {
+        int maxLinks = context.config().maxLinks();
+        return table.presentCount() > 2L * maxLinks
+                && maxLinks >= MIN_NEIGHBOURS
+                && context.config().selection() != Selection.UNIFORM;
+    }
+
+    /** Returns the peers to which this node keeps connections for its rounds; none unless the cluster is large. */
+    public List<NodeId> neighbours() {
+        return neighboursOf(context.self());
+    }
+
+    /**
+     * Returns the peers that keep a connection to a member. Suspected members are skipped, so that failure detection
+     * moves on to the next ones when many are lost at once.
+     */
+    List<NodeId> neighboursOf(NodeId member) {
+        if (!isLarge()) {
+            return List.of();
+        }
+        List<NodeId> alive =
+                peers.all().stream().filter(peer -> !table.isSuspected(peer)).toList();
+        return HashRings.neighbours(member, alive, context.config().maxLinks());
+    }
+
+    /**
+     * Returns the peers that connect the holders of a topic, which might otherwise never meet. If all members hold the
+     * topic, these are some of the {@linkplain #neighbours() neighbours}.
+     */
+    public List<NodeId> neighboursAmong(Peers holders) {
+        return isLarge() ? HashRings.neighbours(context.self(), holders.all(), NEIGHBOURS_PER_TOPIC) : List.of();
     }
 }

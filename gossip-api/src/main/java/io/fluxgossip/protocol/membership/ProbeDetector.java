@@ -7,10 +7,8 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *       probe.
  * </ul>
  *
+ * <p>All nodes probe a suspected member. So a final probe is <i>sparing</i> once another node suspects the member too,
+ * unless messages are being lost, and while this node is isolated: it lasts as long, but sends only in its first,
+ * second, every eighth and last attempt.
+ *
  * <p>If the member cannot be dialled, only helpers are used, with at most two more attempts before the suspicion,
  * and two after its timeout. If its address refuses connections, its process has probably ended, so a final probe
  * begins at once: see {@link #onConnectionRefused}. With detection by heartbeats, requests start no probes, but the
@@ -47,17 +49,17 @@ final class ProbeDetector {
     /** The default of {@link #refusalTimeoutMillis}, as a multiple of {@link Detection#timeout}. */
     private static final int DEFAULT_REFUSAL_TIMEOUTS = 9;
 
-    /**
-     * Largest number of additional helpers for a member whose address refuses connections. Every node probes when a
-     * process ends, so without a limit the messages would grow with the square of the cluster size.
-     */
-    private static final int MAX_HELPERS = 32;
+    /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
+    private static final int RECEIVING_TRIES = 2;
+
+    /** A sparing probe sends to its member at every attempt whose number is a multiple of this. */
+    private static final int SPARING_PERIOD = 8;
 
     /** Largest number of members that this node probes as a helper at the same time. */
     private static final int MAX_INDIRECT_TARGETS = 1_024;
 
     private final CoreContext context;
-    private final Peers peers;
+    private final Helpers helpers;
     private final Detection detection;
     private final MemberTable table;
     private final Suspicions suspicions;
@@ -86,6 +88,14 @@ final class ProbeDetector {
         /** Number of attempts with a ping-req so far. A failure to dial may skip some. */
         int tries;
 
+        /** Number of attempts with a ping-req so far, without skipped ones. */
+        int attempts;
+
+        long attemptStartMillis;
+
+        /** Number of attempts in a row, up to the last timeout, during which this node has received any message. */
+        int receivingTries;
+
         /** Whether dialling the member has failed, so that only helpers can reach it. */
         boolean isUndiallable;
 
@@ -103,17 +113,21 @@ final class ProbeDetector {
             this.isFinal = isFinal;
             this.incarnation = member.memberState().incarnation();
         }
+
+        boolean isReceiving() {
+            return receivingTries >= RECEIVING_TRIES;
+        }
     }
 
     ProbeDetector(
             CoreContext context,
-            Peers peers,
+            Helpers helpers,
             MemberTable table,
             Suspicions suspicions,
             LocalHealth health,
             MemberMessenger messenger) {
         this.context = context;
-        this.peers = peers;
+        this.helpers = helpers;
         this.detection = context.config().detection();
         this.table = table;
         this.suspicions = suspicions;
@@ -152,6 +166,7 @@ final class ProbeDetector {
 
     private void armTimeout(NodeId peer, Probe probe) {
         probe.timerNumber = ++lastTimerNumber;
+        probe.attemptStartMillis = context.nowMillis();
         long millis = detection.timeout().toMillis();
         context.arm(
                 Timer.of(Timer.Kind.PROBE_TIMEOUT, peer, probe.timerNumber),
@@ -168,17 +183,18 @@ final class ProbeDetector {
         if (probe == null || probe.timerNumber != timerNumber) {
             return;
         }
+        probe.receivingTries = health.hasReceivedSince(probe.attemptStartMillis) ? probe.receivingTries + 1 : 0;
         if (wasPaused || hasRefuted(peer, probe)) {
             probes.remove(peer);
         } else if (claimAnotherTry(peer, probe)) {
             boolean isRefused = probe.refusedSinceMillis != null;
             boolean isTimeToConfirm = probe.isFinal && probe.tries == detection.tries();
             if (isRefused && probe.tries == INDIRECT_ONLY_TRIES) {
-                suspect(peer);
+                suspect(peer, probe);
             } else if (isTimeToConfirm) {
-                suspicions.suspectOrFail(peer, /* isFinal= */ false);
+                suspicions.suspectOrFail(peer, /* isFinal= */ false, probe.isReceiving());
             }
-            if (probe.isUndiallable) {
+            if (probe.isUndiallable && isDirectAttempt(peer, probe, probe.attempts + 1)) {
                 messenger.redial(peer);
             }
             retry(peer, probe);
@@ -200,8 +216,11 @@ final class ProbeDetector {
         if (!suspicions.hasTimedOut(peer) || isRefusalRecent) {
             return true;
         }
-        int maxTries = probe.isUndiallable ? INDIRECT_ONLY_TRIES : FINAL_TRIES_FACTOR * detection.tries();
-        return probe.triesAfterSuspicion++ < maxTries;
+        return probe.triesAfterSuspicion++ < maxTriesAfterSuspicion(probe);
+    }
+
+    private int maxTriesAfterSuspicion(Probe probe) {
+        return probe.isUndiallable ? INDIRECT_ONLY_TRIES : FINAL_TRIES_FACTOR * detection.tries();
     }
 
     private boolean hasRefusalTimedOut(long sinceMillis) {
@@ -225,9 +244,9 @@ final class ProbeDetector {
             health.worsen();
         }
         if (probe.isFinal) {
-            suspicions.suspectOrFail(peer, /* isFinal= */ true);
+            suspicions.suspectOrFail(peer, /* isFinal= */ true, probe.isReceiving());
         } else {
-            suspect(peer);
+            suspect(peer, probe);
         }
     }
 
@@ -235,9 +254,11 @@ final class ProbeDetector {
      * Suspects a member and notifies some others at once. They spread the suspicion, since each node must probe the
      * member itself before it considers it failed.
      */
-    private void suspect(NodeId peer) {
-        suspicions.suspectOrFail(peer, /* isFinal= */ false);
-        selectHelpers(peer).forEach(messenger::contact);
+    private void suspect(NodeId peer, Probe probe) {
+        suspicions.suspectOrFail(peer, /* isFinal= */ false, probe.isReceiving());
+        if (probe.isReceiving()) {
+            helpers.select(peer, /* mayDialNeighbour= */ false).forEach(messenger::contact);
+        }
     }
 
     /**
@@ -300,70 +321,66 @@ final class ProbeDetector {
 
     /**
      * Makes the next attempt. A single message may simply have been lost, so helpers are used from the second attempt
-     * on, or at once if the member cannot be dialled.
+     * on, or at once if the member cannot be dialled. A sparing probe uses them in its second and its last attempt, and
+     * an isolated node never.
      */
     private void retry(NodeId peer, Probe probe) {
         probe.tries++;
-        Message.PingReq pingReq = new Message.PingReq(peer);
-        if (!probe.isUndiallable) {
-            messenger.send(peer, pingReq);
+        probe.attempts++;
+        if (!probe.isUndiallable && isDirectAttempt(peer, probe, probe.attempts)) {
+            messenger.send(peer, new Message.PingReq(peer));
         }
-        if (probe.isUndiallable || probe.tries > 1) {
-            Set<NodeId> selected = selectHelpers(peer);
-            if (probe.refusedSinceMillis != null && probe.tries == INDIRECT_ONLY_TRIES) {
-                selected.addAll(selectManyHelpers(peer));
+        if (!isSparing(peer, probe)) {
+            if (probe.isUndiallable || probe.tries > 1) {
+                askHelpers(peer, probe);
             }
-            selected.forEach(helper -> messenger.send(helper, pingReq));
+        } else if (!health.isIsolated() && (probe.attempts == 2 || isLastAttempt(probe))) {
+            askThrough(helpers.select(peer, isLastAttempt(probe)), peer);
         }
         armTimeout(peer, probe);
     }
 
     /**
-     * Selects up to {@link Detection#indirect} helpers: the connected member that last reached the target, then
-     * random connected members, then any. Connected members can answer at once, and a node with network problems
-     * may be unable to dial the others.
+     * Asks helpers to probe a member. If an accusation may follow, also probes some other member: its answer shows that
+     * this node is not the one that is cut off.
      */
-    private Set<NodeId> selectHelpers(NodeId target) {
-        List<NodeId> connected = connectedMembersExcept(target);
-        Set<NodeId> selected = new LinkedHashSet<>();
-        Row row = table.get(target);
-        if (row != null && row.reachedBy() != null && connected.remove(row.reachedBy())) {
-            selected.add(row.reachedBy());
+    private void askHelpers(NodeId peer, Probe probe) {
+        Set<NodeId> selected = helpers.select(peer, /* mayDialNeighbour= */ probe.isUndiallable);
+        if (probe.refusedSinceMillis != null && probe.tries == INDIRECT_ONLY_TRIES) {
+            selected.addAll(helpers.selectMany(peer));
         }
-        while (selected.size() < detection.indirect() && !connected.isEmpty()) {
-            selected.add(connected.remove(context.random().nextInt(connected.size())));
+        askThrough(selected, peer);
+        if (probe.isFinal || probe.tries > detection.tries() - RECEIVING_TRIES) {
+            helpers.selectWitness(peer, selected)
+                    .ifPresent(witness -> messenger.send(witness, new Message.PingReq(witness)));
         }
-        int candidates = peers.size() - (peers.contains(target) ? 1 : 0);
-        while (selected.size() < Math.min(detection.indirect(), candidates)) {
-            NodeId other = peers.get(context.random().nextInt(peers.size()));
-            if (!other.equals(target)) {
-                selected.add(other);
-            }
-        }
-        return selected;
     }
 
-    /**
-     * Selects up to {@link #MAX_HELPERS} random connected members. They are used once before a member with a
-     * refusing address is suspected, because few peers may be connected to a member that only dials out.
-     */
-    private List<NodeId> selectManyHelpers(NodeId target) {
-        List<NodeId> connected = connectedMembersExcept(target);
-        while (connected.size() > MAX_HELPERS) {
-            connected.remove(context.random().nextInt(connected.size()));
-        }
-        return connected;
+    private void askThrough(Set<NodeId> selected, NodeId target) {
+        selected.forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
     }
 
-    private List<NodeId> connectedMembersExcept(NodeId target) {
-        List<NodeId> connected = new ArrayList<>(messenger.connectedPeers());
-        connected.removeIf(peer -> peer.equals(target) || !peers.contains(peer));
-        return connected;
+    /** Whether most attempts of a probe only let time pass, since many probes like it are running. */
+    private boolean isSparing(NodeId peer, Probe probe) {
+        return probe.isFinal && (health.isIsolated() || (suspicions.otherAccusers(peer) > 0 && !health.isLossy()));
+    }
+
+    /** Whether the attempt with this number sends to the member itself, or dials it. */
+    private boolean isDirectAttempt(NodeId peer, Probe probe, int attempt) {
+        return !isSparing(peer, probe) || attempt == 1 || attempt % SPARING_PERIOD == 0 || isLastAttempt(probe);
+    }
+
+    /** Whether the member fails if the current attempt of a final probe, or the dial after it, gets no answer. */
+    private boolean isLastAttempt(Probe probe) {
+        Long refusedSince = probe.refusedSinceMillis;
+        return refusedSince == null
+                ? probe.triesAfterSuspicion >= maxTriesAfterSuspicion(probe)
+                : hasRefusalTimedOut(refusedSince - detection.timeout().toMillis());
     }
 
     /** Sends one ping-req for an absent member to some helpers, without starting a probe. */
     void probeThroughOthers(NodeId target) {
-        selectHelpers(target).forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
+        askThrough(helpers.select(target, /* mayDialNeighbour= */ true), target);
     }
 
     /** Drops all running probes, after this node was paused and may have missed their answers. */
@@ -371,32 +388,35 @@ final class ProbeDetector {
         probes.clear();
     }
 
+    void cancel(NodeId peer) {
+        probes.remove(peer);
+    }
+
     // Received messages
 
     /** Ends the probe of a peer whose message has arrived, and sends the indirect acks that other peers wait for. */
     void onMessageFrom(NodeId peer) {
-        probes.remove(peer);
+        onAnswered(peer);
         Set<NodeId> requesters = requestersByTarget.remove(peer);
         if (requesters != null) {
             requesters.forEach(requester -> messenger.send(requester, new Message.IndirectAck(peer)));
         }
-        recordSignOfLife(peer);
+    }
+
+    private void onAnswered(NodeId member) {
+        Probe probe = probes.remove(member);
+        if (probe != null && probe.attempts > 0) {
+            health.onLateAnswer();
+        }
+        suspicions.onSignOfLife(member);
     }
 
     /** Ends the probe of {@code target}, since {@code helper} has reached it. That helper is preferred next time. */
     void onIndirectAck(NodeId target, NodeId helper) {
-        probes.remove(target);
-        recordSignOfLife(target);
+        onAnswered(target);
         Row row = table.get(target);
         if (row != null) {
             row.setReachedBy(helper);
-        }
-    }
-
-    private void recordSignOfLife(NodeId member) {
-        Row row = table.get(member);
-        if (row != null) {
-            row.recordSignOfLife(context.nowMillis());
         }
     }
 

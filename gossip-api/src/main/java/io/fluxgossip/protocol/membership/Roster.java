@@ -1,10 +1,8 @@
 package io.fluxgossip.protocol.membership;
 
-import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.MemberState;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The members as confirmations count them: without observers, and with what this node knows of its own join. */
@@ -91,20 +89,16 @@ public final class Roster {
     }
 
     public boolean isAlive(NodeId member) {
-        return peers.contains(member) && !is(member, state -> state.state() == MemberStatus.SUSPECTED);
+        return peers.contains(member) && !table.isSuspected(member);
     }
 
     public boolean hasFailed(NodeId member) {
-        return is(member, state -> state.state() == MemberStatus.FAILED);
+        return table.hasFailed(member);
     }
 
     /** Whether a member has begun to leave, so that entries that are sent to it may be lost with it. */
     public boolean isLeaving(NodeId member) {
-        return is(member, state -> state.phase() == MemberState.Phase.LEAVING);
-    }
-
-    private boolean is(NodeId member, Predicate<MemberState> condition) {
         MemberTable.Row row = table.get(member);
-        return row != null && condition.test(row.memberState());
+        return row != null && row.memberState().phase() == MemberState.Phase.LEAVING;
     }
 }

@@ -5,7 +5,6 @@ import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
-import io.fluxgossip.protocol.message.MemberState;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -34,25 +33,42 @@ final class Suspicions {
      * set; otherwise this node suspects it.
      *
      * @param isFinal whether a final probe has used up its attempts
+     * @param isReceiving whether messages of other nodes have arrived meanwhile. If not, this node may be the one that
+     *     is cut off, and its accusation stays private unless the suspicion is public already
      */
-    void suspectOrFail(NodeId member, boolean isFinal) {
+    void suspectOrFail(NodeId member, boolean isFinal, boolean isReceiving) {
         Row row = table.get(member);
-        if (row != null && row.isPresent()) {
-            if (isFinal && row.memberState().state() == MemberStatus.SUSPECTED) {
-                changes.apply(row.memberState().as(MemberStatus.FAILED, context.self()));
-            } else {
-                suspect(row);
+        if (row == null || !row.isPresent()) {
+            return;
+        }
+        boolean isSuspected = row.memberState().state() == MemberStatus.SUSPECTED;
+        boolean isPrivate = !isReceiving && (!isSuspected || row.isPrivate());
+        if (!isSuspected || isFinal) {
+            changes.apply(
+                    row.memberState().as(isSuspected ? MemberStatus.FAILED : MemberStatus.SUSPECTED, context.self()));
+            row.setPrivate(isPrivate);
+        } else if (!row.isPrivate()) {
+ changes.confirmSuspicion(row, row.memberState().as(MemberStatus.SUSPECTED, context.self()));
+ } else if (isReceiving) {
+ changes.publish(row);
+ }
+    }
+
+    /** Ends a private suspicion of a member that has sent a message, or has answered a helper. */
+    void onSignOfLife(NodeId member) {
+        Row row = table.get(member);
+        if (row != null) {
+            row.recordSignOfLife(context.nowMillis());
+            if (row.isPresent()) {
+                changes.withdrawPrivateAccusation(row);
             }
         }
     }
 
-    /** Suspects a member, or adds this node to the accusers if the member is suspected already. */
-    private void suspect(Row row) {
-        MemberState suspected = row.memberState().as(MemberStatus.SUSPECTED, context.self());
-        if (row.memberState().state() == MemberStatus.SUSPECTED) {
-            changes.confirmSuspicion(row, suspected);
-        } else {
-            changes.apply(suspected);
+    /** Suspects all members privately, once this node is isolated and one of them has not answered its probe. */
+    void suspectAllIfAnyIsSuspected() {
+        if (table.all().stream().anyMatch(row -> row.isPresent() && row.isPrivate())) {
+            table.presentIds().stream().filter(member -> !table.isSuspected(member)).forEach(member -> suspectOrFail(member, /* isFinal= */ false, /* isReceiving= */ false));
         }
     }
 
@@ -60,8 +76,8 @@ final class Suspicions {
     void suspectSilent(HeartbeatDetector heartbeats, LocalHealth health) {
         for (Row row : List.copyOf(table.all())) {
             boolean isSilent = heartbeats.phi(row.memberState().member()) >= health.scaled(detection.phi());
-            if (row.isPresent() && isSilent) {
-                suspect(row);
+            if (isSilent) {
+                suspectOrFail(row.memberState().member(), /* isFinal= */ false, !health.isIsolated());
             }
         }
     }
@@ -88,14 +104,13 @@ final class Suspicions {
      * indicate that this node is slow.
      */
     boolean isConfirmedByOthers(NodeId member) {
+        return otherAccusers(member) >= detection.confirmations();
+    }
+
+    /** Returns the number of other nodes that are known to suspect a member. */
+    int otherAccusers(NodeId member) {
         Row row = table.get(member);
-        if (row == null) {
-            return false;
-        }
-        long otherAccusers = row.accusers().stream()
-                .filter(accuser -> !accuser.equals(context.self()))
-                .count();
-        return otherAccusers >= detection.confirmations();
+        return row == null ? 0 : row.accusers().size() - (row.accusers().contains(context.self()) ? 1 : 0);
     }
 
     /**

@@ -47,8 +47,8 @@ class PeerSyncTest {
     private final KnownNodes nodes = new KnownNodes(SELF);
     private final RttEstimator roundTrips = new RttEstimator(100);
     private final ConnectionPool links = new ConnectionPool(context, peers, nodes, this::create);
-    private final Membership membership =
-            new Membership(context, peers, nodes, new PeerSelection(context, peers, links), new Outbox(context, links));
+    private final Membership membership = new Membership(
+            context, peers, nodes, new PeerSelection(context, peers, nodes, links), new Outbox(context, links));
     private final PeerSyncs syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips);
     private final PeerSync sync = syncs.with(PEER);
 

@@ -2,12 +2,16 @@ package io.fluxgossip.protocol.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.protocol.context.CoreContext;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A node that misses answers waits up to nine times as long for them. */
 class LocalHealthTest {
 
-    private final LocalHealth health = new LocalHealth();
+    private final LocalHealth health =
+            new LocalHealth(new CoreContext(NodeConfig.of(MembershipFixture.SELF), new SplittableRandom(1)));
 
     @Test
     void eachMissedAnswerAddsOneBaseTimeoutUpToALimit() {

@@ -54,7 +54,7 @@ class MemberRoundsTest {
         node.contacted.clear();
         node.advance(5 * MINUTE);
         assertThat(node.contacted).doesNotContain("b");
-        assertThat(node.contacted).filteredOn("a"::equals).hasSizeBetween(100, 200);
+        assertThat(node.contacted).filteredOn("a"::equals).hasSizeBetween(25, 55);
     }
 
     @Test
@@ -63,8 +63,8 @@ class MemberRoundsTest {
         large.silence("m0");
         large.receive("m1", MembershipFixture.alive("m0").as(MemberStatus.FAILED, MembershipFixture.SELF));
         large.contacted.clear();
-        large.advance(5 * MINUTE);
-        assertThat(large.contacted).filteredOn("m0"::equals).hasSizeBetween(15, 60);
+        large.advance(100 * MINUTE);
+ assertThat(large.contacted).filteredOn("m0"::equals).hasSizeBetween(15, 60);
     }
 
     @Test

@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * The membership of one node, with timers in virtual time. Other members answer every exchange at once unless they are
- * silenced, and send nothing else unless the test does so for them.
+ * The membership of one node, with timers in virtual time. Other members answer every exchange and direct probe at once
+ * unless they are silenced, and send nothing else unless the test does so for them.
  */
 final class MembershipFixture implements MemberMessenger {
 
@@ -62,7 +62,8 @@ final class MembershipFixture implements MemberMessenger {
 
     MembershipFixture(Detection detection, String... others) {
         context = new CoreContext(NodeConfig.of(SELF).withDetection(detection), new SplittableRandom(1));
-        membership = new Membership(context, peers, nodes, new PeerSelection(context, peers, new WithRoom()), this);
+        membership =
+                new Membership(context, peers, nodes, new PeerSelection(context, peers, nodes, new WithRoom()), this);
         input(() -> membership.join(MemberState.of(SELF, "self:1", Map.of())));
         for (String other : others) {
             input(() -> membership.onHello(alive(other)));
@@ -83,6 +84,11 @@ final class MembershipFixture implements MemberMessenger {
 
         @Override
         public boolean hasRoom() {
+            return true;
+        }
+
+        @Override
+        public boolean isKept(NodeId peer) {
             return true;
         }
     }
@@ -189,6 +195,9 @@ final class MembershipFixture implements MemberMessenger {
     @Override
     public void send(NodeId peer, Message.Notice notice) {
         sent.add(new Sent(peer.name(), notice));
+        if (notice.equals(new Message.PingReq(peer)) && !silent.contains(peer.name())) {
+            answers.add(() -> membership.onMessageFrom(peer));
+        }
     }
 
     @Override

@@ -30,7 +30,7 @@ class PeerSelectionTest {
 
     private PeerSelection selection(Selection kind) {
         CoreContext context = new CoreContext(NodeConfig.of(SELF).withSelection(kind), new SplittableRandom(1));
-        return new PeerSelection(context, peers, new PeerSelection.Connections() {
+        return new PeerSelection(context, peers, new KnownNodes(SELF), new PeerSelection.Connections() {
             @Override
             public boolean isConnected(NodeId peer) {
                 return connected.contains(peer);
@@ -39,6 +39,11 @@ class PeerSelectionTest {
             @Override
             public boolean hasRoom() {
                 return hasRoom;
+            }
+
+            @Override
+            public boolean isKept(NodeId peer) {
+                return connected.contains(peer);
             }
         });
     }

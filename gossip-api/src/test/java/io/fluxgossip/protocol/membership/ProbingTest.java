@@ -144,7 +144,7 @@ class ProbingTest {
         node.advance(TIMEOUT - 1);
         assertThat(node.sent).isEmpty();
         node.advance(1);
-        assertThat(node.sent).hasSize(HELPERS);
+        assertThat(node.askedAbout("a")).hasSize(HELPERS);
     }
 
     @Test
@@ -190,8 +190,8 @@ class ProbingTest {
     /** This node's own suspicion confirms those of the other members. */
     @Test
     void memberAlreadySuspectedByOthersFailsEarlier() {
-        node.receive("b", MembershipFixture.suspected("a", "b"), MembershipFixture.suspected("a", "c"));
-        node.advance(1_000);
+        node.silence("a");
+ node.receive("b", MembershipFixture.suspected("a", "b"), MembershipFixture.suspected("a", "c")); node.advance(1_000);
         ask("a");
         node.advance((TRIES + 1) * TIMEOUT + LAST_PROBE + 2 * TIMEOUT);
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.FAILED);
@@ -248,8 +248,9 @@ class ProbingTest {
 
     @Test
     void requestersGetOneIndirectAckWhenTheTargetAnswers() {
-        receiveProbeRequest("b", "a");
-        receiveProbeRequest("c", "a");
+        node.silence("a");
+ receiveProbeRequest("b", "a");
+ receiveProbeRequest("c", "a");
         assertThat(node.sent)
                 .containsOnly(new MembershipFixture.Sent("a", new Message.PingReq(MembershipFixture.id("a"))));
         node.sent.clear();
@@ -270,6 +271,7 @@ class ProbingTest {
 
     @Test
     void probeRequestIsDroppedWhenTheTargetDisconnects() {
+ node.silence("a");
         receiveProbeRequest("b", "a");
         node.input(() -> node.membership.onLinkRemoved(MembershipFixture.id("a")));
         node.sent.clear();
@@ -287,6 +289,7 @@ class ProbingTest {
         large.input(() -> large.membership.onHello(MembershipFixture.alive("last")));
         for (int i = 0; i < 1_024; i++) {
             NodeId one = MembershipFixture.id("m" + i);
+ large.silence(one.name());
             large.input(() -> large.membership.onPingReq(MembershipFixture.id("x"), one));
         }
         assertThat(large.sent).hasSize(1_024);

@@ -9,6 +9,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.SimulatedNode;
@@ -17,8 +18,10 @@ import io.fluxgossip.storm.StormSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,10 @@ class MembershipStormTest {
         private final SplittableRandom random;
         private final TopicConfig topic = TopicConfig.of("t").withMode(Mode.async(Duration.ofSeconds(5)));
         private final Map<String, MemberState> seen = new HashMap<>();
+
+        /** The accusations that their accuser has sent to another node. */
+        private final Set<MemberState> published = new HashSet<>();
+
         private int started;
         private long messages;
         private double nodeSeconds;
@@ -163,6 +170,25 @@ class MembershipStormTest {
         @Override
         public void sent(NodeView from, NodeId to, Message message) {
             messages++;
+            if (message instanceof Message.Exchange exchange) {
+                recordPublished(from, exchange.memberUpdates());
+            } else if (message instanceof Message.Answer answer) {
+                recordPublished(from, answer.memberUpdates());
+            }
+        }
+
+        private void recordPublished(NodeView from, PiggybackedUpdates updates) {
+            updates.news().stream()
+                    .filter(state -> state.by().equals(from.id()))
+                    .forEach(published::add);
+        }
+
+        /** Whether a node takes back an accusation of its own that no other node has received. */
+        private boolean isWithdrawal(NodeView node, MemberState before, MemberState now) {
+            return before.by().equals(node.id())
+                    && !published.contains(before)
+                    && now.member().equals(before.member())
+                    && now.incarnation() == before.incarnation();
         }
 
         @Override
@@ -171,7 +197,7 @@ class MembershipStormTest {
             MemberState before = seen.put(node.id() + " of " + now.member().name(), now);
             check(now.member().compareTo(node.id()) != 0, node, "a node is not its own peer", changed);
             check(java.util.Objects.equals(before, changed.before()), node, "a change tells what it replaces", changed);
-            if (before != null && !now.supersedes(before)) {
+            if (before != null && !now.supersedes(before) && !isWithdrawal(node, before, now)) {
                 throw new AssertionError(node.id() + " went back from " + before + " to " + now);
             }
             boolean sameRun = before != null && before.member().equals(now.member());
