@@ -201,4 +201,17 @@ class ChangingMembersTest {
         cluster.advance(Duration.ofMinutes(5));
         assertThat((total(SimulatedCluster.Counts::failedDials) - before) / 5).isBetween(20L, 120L);
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void nodeThatCrashesDuringItsJoinIsGivenUpByTheFewThatKnowIt(int millis) {
+        start(LARGE);
+        for (int i = 0; i < 3; i++) {
+            cluster.add("short-" + i, spec -> spec.seeds(Seeds.fixed("n1:1")));
+            cluster.advance(Duration.ofMillis(millis));
+            cluster.crash("short-" + i);
+            cluster.advance(Duration.ofSeconds(40));
+            assertThat(allAreAlive()).isTrue();
+        }
+    }
 }

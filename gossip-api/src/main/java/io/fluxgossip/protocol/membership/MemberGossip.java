@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.message.Beat;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ final class MemberGossip {
 
     /** Reports that an absent member is back, which could not be verified because dialling it has failed. */
     private final Map<NodeId, MemberState> awaitingIndirectAck = new RecentMap<>(MAX_STRANGERS);
+
+    /** The peer that has last reported each pending node. */
+    private final Map<NodeId, NodeId> reporters = new RecentMap<>(MAX_STRANGERS);
 
     MemberGossip(
             CoreContext context,
@@ -224,7 +228,7 @@ final class MemberGossip {
         boolean needsVerification = isAbsent && !isFirstHand && !hasLeft;
         boolean isUnknownAndLeft = row == null && hasLeft;
         if (isNewer && needsVerification) {
-            addPending(claim);
+            addPending(claim, peer);
         } else if (isNewer && !isUnknownAndLeft) {
             accept(claim);
         } else if (claim.state() == MemberStatus.ALIVE && table.hasFailed(claim.member())) {
@@ -332,12 +336,13 @@ final class MemberGossip {
      * Remembers a reported node and dials it, unless too many are pending or the table is full. Observers do not meet,
      * so that each holds only what members have accepted.
      */
-    private void addPending(MemberState claim) {
+    private void addPending(MemberState claim, NodeId reporter) {
         boolean hasFailed = claim.state() == MemberStatus.FAILED;
         MemberState self = local.memberState();
         boolean areBothObservers = claim.isObserver() && self != null && self.isObserver();
         if (!hasFailed && !areBothObservers && nodes.hasRoomForPending()) {
             nodes.pending().put(claim.member(), claim);
+            reporters.put(claim.member(), reporter);
             messenger.connectOrContact(claim.member());
         }
     }
@@ -347,6 +352,7 @@ final class MemberGossip {
         table.unmarkStranger(peer);
         MemberState reported = nodes.pending().remove(peer);
         if (reported != null) {
+            reporters.remove(peer);
             accept(reported);
         }
     }
@@ -357,11 +363,16 @@ final class MemberGossip {
 
     /**
      * Removes a pending node that could not be dialled. If it was a member before, keeps its reported state until
-     * another member reaches it, and returns true: the caller then requests an indirect probe.
+     * another member reaches it, and returns true: the caller then requests an indirect probe. Otherwise the reporter
+     * is asked to check it: a node that has crashed during its join may be known to no member that probes it.
      */
     boolean awaitIndirectAck(NodeId peer) {
         MemberState reported = nodes.pending().remove(peer);
+        NodeId reporter = reporters.remove(peer);
         if (reported == null || table.get(peer) == null) {
+            if (reported != null && reporter != null) {
+                messenger.send(reporter, new Message.PingReq(peer));
+            }
             return false;
         }
         awaitingIndirectAck.put(peer, reported);

@@ -405,7 +405,7 @@ final class ProbeDetector {
 
     private void onAnswered(NodeId member) {
         Probe probe = probes.remove(member);
-        if (probe != null && probe.attempts > 0) {
+        if (probe != null && probe.attempts > 0 && !probe.isFinal && !probe.isUndiallable) {
             health.onLateAnswer();
         }
         suspicions.onSignOfLife(member);
