@@ -1,7 +1,10 @@
 package io.fluxgossip.protocol.exchange;
 
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.context.SparseSet;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -19,8 +22,8 @@ final class DueTopics {
     /** Topics whose stream broke. They become due when the retry timer fires. */
     private final Set<String> postponed = new SparseSet<>();
 
-    /** Topics whose entries this node did not push, since it expected the peer to fetch them. */
-    private final Set<String> leftToPeer = new SparseSet<>();
+    /** Topics whose entries this node did not push, with the peer's watermarks when it last expected a fetch. */
+    private final Map<String, Digest> leftToPeer = new SparseMap<>();
 
     /** Returns the due topics, in the order in which they became due. */
     Set<String> due() {
@@ -66,9 +69,20 @@ final class DueTopics {
         requested.clear();
     }
 
-    /** Records that the peer is expected to fetch a topic. Returns false if that was expected once before. */
-    boolean leaveToPeer(String topic) {
-        return leftToPeer.add(topic);
+    /**
+     * Records that the peer is expected to fetch a topic. Returns false if it has made no progress since the last time.
+     */
+    boolean leaveToPeer(String topic, Digest watermarks) {
+        return !watermarks.equals(leftToPeer.put(topic, watermarks));
+    }
+
+    boolean isLeftToPeer(String topic) {
+        return leftToPeer.containsKey(topic);
+    }
+
+    /** Records that the peer has caught up, or is pushed the rest. */
+    void takeBackFromPeer(String topic) {
+        leftToPeer.remove(topic);
     }
 
     void forget(String topic) {

@@ -315,15 +315,18 @@ public final class ExchangeInitiator {
 
         /**
          * Returns whether this node leaves it to the peer to fetch many missing entries. A new or reconnected peer does
-         * that from one node at a time, and would get them twice if this node pushed them. It gets one such chance for
-         * each topic and connection.
+         * that from one node at a time, and would get them twice if this node pushed them. That lasts while it makes
+         * progress.
          */
         private boolean letsPeerFetch(PeerDigest theirs, Digest ahead) {
-            boolean isPeerNew = isInitialSync || theirs.size() == 0;
-            return isPeerNew
-                    && topic.replica().deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER)
-                    && !membership.isLeaving()
-                    && sync.dueTopics().leaveToPeer(topic.name());
+            boolean isFetching =
+                    isInitialSync || theirs.size() == 0 || (topic.mayPull() && sync.isFetching(topic.name()));
+            boolean lacksMany =
+                    isFetching && topic.replica().deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER);
+            if (isFetching && !lacksMany) {
+                sync.dueTopics().takeBackFromPeer(topic.name());
+            }
+            return lacksMany && !membership.isLeaving() && sync.dueTopics().leaveToPeer(topic.name(), ahead);
         }
 
         private List<DigestRequest> requestMissing(PeerDigest digest, Digest theirs) {

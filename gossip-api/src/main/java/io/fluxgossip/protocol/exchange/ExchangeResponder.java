@@ -167,6 +167,9 @@ public final class ExchangeResponder {
             return replica == null ? StateSketchReader.empty(sketch) : new StateSketchReader(sketch, replica);
         }
         Message.StateRequest state = (Message.StateRequest) request;
+        if (topic != null && link != null) {
+            PeerSync.of(link).dueTopics().leaveToPeer(topic.name(), Digest.EMPTY);
+        }
         BiFunction<Digest, @Nullable Digest, StateReader> readers = (after, upTo) -> new StateReader(
                 state.topic(),
                 replica,

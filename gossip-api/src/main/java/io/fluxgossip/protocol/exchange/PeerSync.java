@@ -597,6 +597,11 @@ public final class PeerSync implements Conversation {
         return catchUp().dueTopics;
     }
 
+    /** Whether the peer is believed to download many entries of a topic, from this node or another. */
+    boolean isFetching(String topic) {
+        return catchUp != null && dueTopics().isLeftToPeer(topic);
+    }
+
     Gaps gaps() {
         return catchUp().gaps;
     }

@@ -2,6 +2,8 @@ package io.fluxgossip.protocol.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,8 +73,11 @@ class DueTopicsTest {
     @Test
     void fetchIsLeftToThePeerOnlyOncePerTopic() {
         DueTopics topics = new DueTopics();
-        assertThat(topics.leaveToPeer("a")).isTrue();
-        assertThat(topics.leaveToPeer("a")).isFalse();
-        assertThat(topics.leaveToPeer("b")).isTrue();
+        assertThat(topics.leaveToPeer("a", Digest.EMPTY)).isTrue();
+        assertThat(topics.leaveToPeer("a", Digest.EMPTY)).isFalse();
+        assertThat(topics.leaveToPeer("b", Digest.EMPTY)).isTrue();
+        assertThat(topics.leaveToPeer("a", Digest.of(new NodeId("n", 1), 5)))
+                .as("after progress")
+                .isTrue();
     }
 }
