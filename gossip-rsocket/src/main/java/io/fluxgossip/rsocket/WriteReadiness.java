@@ -4,11 +4,13 @@ import io.fluxgossip.transport.TokenBucket;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.nio.AbstractNioChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.Connection;
 
 /**
@@ -54,11 +56,23 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
         loop.execute(() -> {
             action.run();
             if (isPaced && !pushes.take(System.nanoTime())) {
-                Future<?> unused = loop.schedule(this::awaitRoom, PUSH_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+                pause();
             } else {
                 awaitRoom();
             }
         });
+    }
+
+    /**
+     * A selector waits whole milliseconds: Netty 4.2 would spin instead, and 4.1 round up. So another thread times it.
+     */
+    private void pause() {
+        if (socket.channel() instanceof AbstractNioChannel) {
+            Schedulers.parallel()
+                    .schedule(() -> loop.execute(this::awaitRoom), PUSH_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        } else {
+            Future<?> unused = loop.schedule(this::awaitRoom, PUSH_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        }
     }
 
     private void awaitRoom() {
