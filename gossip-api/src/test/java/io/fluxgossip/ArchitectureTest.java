@@ -38,7 +38,7 @@ class ArchitectureTest {
             entry("model", List.of()),
             entry("protocol.message", List.of("model")),
             entry("protocol.context", List.of("model", "message")),
-            entry("protocol.table", List.of("model", "message")),
+            entry("protocol.table", List.of("model", "message", "context")),
             entry("protocol.store", List.of("model", "message", "context", "table")),
             entry("protocol.merge", List.of("model", "context", "table", "store")),
             entry("protocol.sketch", List.of("model", "message", "context", "store")),

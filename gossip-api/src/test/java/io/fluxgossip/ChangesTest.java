@@ -250,7 +250,7 @@ class ChangesTest {
         }
 
         int pending() {
-            return Objects.requireNonNull(subscription).emittedKeyCount();
+            return Objects.requireNonNull(subscription).ownKeyCount();
         }
 
         Mono<Void> done() {

@@ -44,7 +44,7 @@ class MembersTest {
         }
 
         int remembered() {
-            return Objects.requireNonNull(subscription).emittedKeyCount();
+            return Objects.requireNonNull(subscription).ownKeyCount();
         }
     }
 

@@ -6,19 +6,21 @@ import com.sun.management.ThreadMXBean;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.loop.Deliveries;
-import io.fluxgossip.node.stream.ChangeFeed;
+import io.fluxgossip.node.loop.Delivery;
+import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
-import io.fluxgossip.node.stream.PartialFeeds;
+import io.fluxgossip.node.stream.PartialLogs;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.AbstractSet;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -120,19 +122,23 @@ class StreamCostsTest {
         AtomicInteger containsCalls = new AtomicInteger();
         AtomicInteger reads = new AtomicInteger();
         SteppedScheduler steps = new SteppedScheduler();
-        ChangeFeed.ValueReader<Bytes, Entry> store = key -> {
+        ChangeLog.Reader<Bytes, Entry> store = key -> {
             reads.incrementAndGet();
             return null;
         };
-        PartialFeeds feeds = new PartialFeeds(
-                Collections::emptyIterator, some -> new ChangeFeed<>(Deliveries.on(steps, steps), some, store));
+        Delivery delivery = Deliveries.on(steps, steps);
+        ChangeLog.Source<Bytes, Entry> source =
+                new ChangeLog.Source<>(store, Entry::isShown, () -> TrieSnapshot.of(Stream.<Entry>empty(), Entry::key));
+        PartialLogs logs = new PartialLogs(part -> new ChangeLog<>(source, delivery, delivery::runInLoop));
         for (int i = 0; i < 1_000; i++) {
-            PartialFeeds.Part part = new PartialFeeds.Part.Keys(new CountingKeySet(Bytes.utf8("k" + i), containsCalls));
-            feeds.<String>flux(part, SilentSubscription::new).subscribe();
+            PartialLogs.Part part = new PartialLogs.Part.Keys(new CountingKeySet(Bytes.utf8("k" + i), containsCalls));
+            logs.<String>flux(
+                            part, log -> log.subscribers().flux(subscriber -> new SilentSubscription(subscriber, log)))
+                    .subscribe();
         }
         steps.runAll();
         int before = reads.get();
-        feeds.changed(new Update(Bytes.utf8("k7"), null, null, false));
+        logs.append(new Update(Bytes.utf8("k7"), null, null, false));
         steps.runAll();
         assertThat(reads.get() - before).isEqualTo(1);
         assertThat(containsCalls).hasValue(0);
@@ -140,8 +146,8 @@ class StreamCostsTest {
 
     /** A subscription that emits no events. */
     private static final class SilentSubscription extends KeyedSubscription<Bytes, Entry, String> {
-        SilentSubscription(CoreSubscriber<? super String> subscriber, ChangeFeed<Bytes, Entry> feed) {
-            super(subscriber, feed);
+        SilentSubscription(CoreSubscriber<? super String> subscriber, ChangeLog<Bytes, Entry> log) {
+            super(subscriber, log, /* updatesOnly= */ false);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.protocol.merge.Packer;
 import io.fluxgossip.protocol.merge.Unpacker;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -24,6 +25,11 @@ public record EventCodec<T>(Codec<T> payloads) implements Codec<T> {
 
     /** Returns the value of an event for these members. */
     public static Bytes value(List<String> recipients, Bytes payload) {
+        if (recipients.isEmpty()) {
+            ByteBuffer value = ByteBuffer.allocate(1 + payload.size()).put((byte) 0);
+            payload.writeTo(value);
+            return Bytes.wrap(value.array());
+        }
         return new Packer()
                 .writeWithLength(
                         Packer.packList(recipients.stream().map(Bytes::utf8).toList()))

@@ -32,7 +32,8 @@ final class LocalWrites {
     void write(OpenTopic topic, List<PendingWrite> pending, List<Update> updates) {
         long before = topic.replica().watermark(topic.writer());
         try {
-            for (PendingWrite write : pending) {
+            for (int i = 0; i < pending.size(); i++) {
+                PendingWrite write = pending.get(i);
                 topic.room().checkWrite(write);
                 updates.add(topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis()));
             }

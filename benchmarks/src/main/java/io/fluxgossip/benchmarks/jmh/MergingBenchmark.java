@@ -101,12 +101,12 @@ public class MergingBenchmark {
         }
 
         private void apply(@Nullable Entry before, Entry cell) {
-            reader.onCellsChanged(List.of(Update.of(cell, before)), false);
+            reader.onCellsChanged(List.of(Update.of(cell, before)));
         }
 
         void increment() {
             Entry next = write(writer, Cores.THERE);
-            writer.onCellsChanged(List.of(Update.of(next, last)), false);
+            writer.onCellsChanged(List.of(Update.of(next, last)));
             apply(last, next);
             last = next;
         }

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.pipeline.BatchWriter;
@@ -29,14 +30,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -106,31 +105,35 @@ public final class EventLog {
 
     /** The events of one call, which are written in order, in several steps if the topic is full. */
     private static final class Batch {
-        private final Queue<Bytes> unwritten;
+        private List<Bytes> unwritten;
 
-        /** Emits the version of the last event when all are written. */
-        private final Sinks.One<Version> result = Sinks.one();
+        /** The version of the last event, or the failure; null until the batch is finished. */
+        private volatile @Nullable Mono<Version> result;
+
+        /** Completes when a batch that has waited is finished; null if it has not waited. */
+        private volatile @Nullable OneTimeSignal whenFinished;
 
         /** The permits of {@link WaitingCalls} that the batch holds while it waits for room. */
         private final int permits;
 
         private final long deadlineMillis;
-        private volatile boolean isFinished;
 
         Batch(List<Bytes> values, int permits, long deadlineMillis) {
             this.permits = permits;
             this.deadlineMillis = deadlineMillis;
-            this.unwritten = new ArrayDeque<>(values);
+            this.unwritten = values;
         }
 
-        void succeed(Version last) {
-            isFinished = true;
-            result.tryEmitValue(last).orThrow();
+        boolean isFinished() {
+            return result != null;
         }
 
-        void fail(Throwable reason) {
-            isFinished = true;
-            result.tryEmitError(reason).orThrow();
+        void finish(Mono<Version> outcome) {
+            result = outcome;
+            OneTimeSignal signal = whenFinished;
+            if (signal != null) {
+                signal.complete();
+            }
         }
     }
 
@@ -208,6 +211,7 @@ public final class EventLog {
                 throw WaitingCalls.overloadError(
                         "topic '" + codec.topic() + "', which is full of events (maxBytes, keep),");
             }
+            batch.whenFinished = new OneTimeSignal();
             waitingBatches.add(batch);
             scheduleRetry();
         }
@@ -228,13 +232,17 @@ public final class EventLog {
      * time, the time is advanced until the batch is finished, since no event would expire otherwise.
      */
     private Mono<Version> whenWritten(Batch batch) {
-        if (!batch.isFinished && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-            time.runUntil(() -> batch.isFinished, MAX_WAIT.plusMillis(GRACE_MILLIS));
+        if (!batch.isFinished() && loop.timers() instanceof SteppedTime time && time.isStanding()) {
+            time.runUntil(() -> batch.isFinished(), MAX_WAIT.plusMillis(GRACE_MILLIS));
         }
-        Mono<Version> written = batch.result.asMono();
-        return batch.isFinished
-                ? written
-                : written.publishOn(loop.delivery()).doOnCancel(() -> loop.run(() -> dequeue(batch)));
+        Mono<Version> result = batch.result;
+        return result != null
+                ? result
+                : Objects.requireNonNull(batch.whenFinished)
+                        .asMono()
+                        .then(Mono.defer(() -> Objects.requireNonNull(batch.result)))
+                        .publishOn(loop.delivery())
+                        .doOnCancel(() -> loop.run(() -> dequeue(batch)));
     }
 
     /**
@@ -246,24 +254,24 @@ public final class EventLog {
         Senders openSenders = Objects.requireNonNull(senders, "calls wait until the topic is open");
         List<PendingWrite> writes = new ArrayList<>(batch.unwritten.size());
         Lease lease = codec.parts().lease();
-        for (Bytes value : batch.unwritten) {
-            writes.add(new PendingWrite(openSenders.nextKey(writes.size()), value, lease, null));
+        for (int i = 0; i < batch.unwritten.size(); i++) {
+            writes.add(new PendingWrite(openSenders.nextKey(i), batch.unwritten.get(i), lease, null));
         }
         isWriting = true;
         AllWritten written = inlet.applyAll(writes);
         isWriting = false;
-        for (int count = written.count(); count > 0; count--) {
-            batch.unwritten.remove();
-        }
+
         WriteRefusedException refusal = written.refusal();
         if (refusal == null) {
             Bytes lastKey = writes.get(writes.size() - 1).key();
-            batch.succeed(Objects.requireNonNull(replica.get(lastKey), "it was written")
-                    .version());
+            batch.finish(Mono.just(Objects.requireNonNull(replica.get(lastKey), "it was written")
+                    .version()));
         } else if (refusal.limit() != WriteRefusedException.Limit.MAX_BYTES || !refusal.isTransient()) {
-            batch.fail(refusal);
+            batch.finish(Mono.error(refusal));
+        } else {
+            batch.unwritten = List.copyOf(batch.unwritten.subList(written.count(), writes.size()));
         }
-        return batch.isFinished;
+        return batch.isFinished();
     }
 
     private void dequeue(Batch batch) {
@@ -290,7 +298,8 @@ public final class EventLog {
         while (!waitingBatches.isEmpty() && waitingBatches.getFirst().deadlineMillis <= loop.now()) {
             Batch overdue = waitingBatches.getFirst();
             dequeue(overdue);
-            overdue.fail(WriteRefusedException.noRoomForEvent(codec.topic(), limits.maxBytes(), MAX_WAIT));
+            overdue.finish(
+                    Mono.error(WriteRefusedException.noRoomForEvent(codec.topic(), limits.maxBytes(), MAX_WAIT)));
         }
         scheduleRetry();
     }
@@ -359,6 +368,6 @@ public final class EventLog {
         assert loop.isWithin();
         List<Batch> abandoned = new ArrayList<>(waitingBatches);
         abandoned.forEach(this::dequeue);
-        abandoned.forEach(batch -> batch.fail(reason));
+        abandoned.forEach(batch -> batch.finish(Mono.error(reason)));
     }
 }

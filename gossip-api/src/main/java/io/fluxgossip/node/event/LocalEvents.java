@@ -86,7 +86,7 @@ public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
 
     @Override
     public Mono<Version> publish(T payload) {
-        return publish(payload, To.all());
+        return Mono.defer(() -> log.write(EventCodec.value(List.of(), encodePayload(payload))));
     }
 
     @Override

@@ -5,19 +5,18 @@ import io.fluxgossip.access.InlineKey;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.Callable;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
@@ -31,7 +30,7 @@ import reactor.util.context.ContextView;
  *
  * <ul>
  *   <li>The <i>result of a call</i> is emitted on the calling thread if the call has finished by the time that thread
- *       has submitted it, and on a thread for results otherwise; see {@link #call}.
+ *       has submitted it, and on a thread for results otherwise.
  *   <li>The <i>end of a wait</i> is published on this object as a {@link Scheduler}: on a thread for results, or on
  *       the application's scheduler if it has set one.
  *   <li>The <i>elements of a stream</i> are emitted by a {@link Task}: on a thread for subscribers, on the
@@ -50,6 +49,9 @@ public final class Delivery implements Scheduler {
 
     /** Time after which rejected tasks are offered again, and after which another thread emits a postponed result. */
     private static final long RETRY_MILLIS = 10;
+
+    /** Time between two checks whether the scheduler of the application was disposed. */
+    private static final long WATCH_MILLIS = 100;
 
     /** Number of results that one thread emits within each other before it lets its stack unwind. */
     private static final int MAX_NESTED_RESULTS = 16;
@@ -72,6 +74,10 @@ public final class Delivery implements Scheduler {
     /** The tasks that the application's scheduler has rejected: at most one for each subscriber and waiting call. */
     private final Queue<Runnable> rejected = new ConcurrentLinkedQueue<>();
 
+    /** The tasks for the application's scheduler that have not begun. */
+    private final Set<Runnable> unstarted = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isWatching = new AtomicBoolean();
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private volatile boolean isClosed;
 
@@ -93,6 +99,11 @@ public final class Delivery implements Scheduler {
         resultThreads.wake();
     }
 
+    /** Runs a task of a stream within the loop, also when the node is closed. */
+    public void runInLoop(Runnable task) {
+        loop.run(task);
+    }
+
     /** Lets the threads end as soon as they are idle. Later work still runs. */
     void close() {
         isClosed = true;
@@ -111,9 +122,35 @@ public final class Delivery implements Scheduler {
     // The application's scheduler
 
     private void execute(Scheduler scheduler, Runnable work) {
-        if (!tryExecute(scheduler, work)) {
-            rejected.add(work);
+        Runnable once = new Runnable() {
+            @Override
+            public void run() {
+                if (unstarted.remove(this)) {
+                    work.run();
+                }
+            }
+        };
+        unstarted.add(once);
+        if (!tryExecute(scheduler, once)) {
+            rejected.add(once);
             scheduleRetry();
+        }
+        watch(scheduler);
+    }
+
+    /** A scheduler that is disposed drops its queued tasks without notice, so this checks for that while any wait. */
+    private void watch(Scheduler scheduler) {
+        if (!unstarted.isEmpty() && !isWatching.get() && isWatching.compareAndSet(false, true)) {
+            UserThreads.runLater(
+                    () -> {
+                        isWatching.set(false);
+                        if (scheduler.isDisposed()) {
+                            unstarted.forEach(subscriberThreads::execute);
+                        } else if (!isClosed) {
+                            watch(scheduler);
+                        }
+                    },
+                    WATCH_MILLIS);
         }
     }
 
@@ -190,18 +227,21 @@ public final class Delivery implements Scheduler {
 
     // Results of calls
 
-    /**
-     * Runs work within the loop, and emits its result outside of it. The caller has reserved the stack for the loop.
-     *
-     * @param mayWait whether the calling thread may be slowed down if many calls are queued
-     * @param isWait whether a late result is published like the end of a wait
-     */
-    <T> void call(Callable<T> work, MonoSink<T> sink, BooleanSupplier mayWait, boolean isWait) {
-        Call<T> call = new Call<>(work, sink, isWait);
-        loop.runReserved(call);
-        loop.awaitIfBacklogged(mayWait);
-        if (!call.isHalfDone.compareAndSet(false, true)) {
-            emitOnCaller(call);
+    /** The result of a call. */
+    interface Result {
+
+        /** Emits the result on this thread, unless that has been done. */
+        void emitOnce();
+
+        void emitElsewhere();
+    }
+
+    /** @param isWait whether the result is published like the end of a wait */
+    void emitElsewhere(Runnable emission, boolean isWait) {
+        if (isWait) {
+            schedule(emission);
+        } else {
+            execute(resultThreads, emission);
         }
     }
 
@@ -210,14 +250,14 @@ public final class Delivery implements Scheduler {
      * stack, so deeply nested results wait until the outermost one has returned. If the thread blocks for such a
      * result, a thread for results emits it.
      */
-    private void emitOnCaller(Call<?> call) {
+    void emitOnCaller(Result call) {
         int[] depth = NESTED_RESULTS.get();
         if (depth[0] >= MAX_NESTED_RESULTS) {
             if (POSTPONED.get() == null) {
                 POSTPONED.set(new ArrayDeque<>());
             }
             Objects.requireNonNull(POSTPONED.get()).add(call::emitOnce);
-            UserThreads.runLater(call::emitElsewhereUnlessEmitted, RETRY_MILLIS);
+            UserThreads.runLater(call::emitElsewhere, RETRY_MILLIS);
             return;
         }
         depth[0]++;
@@ -229,51 +269,6 @@ public final class Delivery implements Scheduler {
             }
         } finally {
             depth[0]--;
-        }
-    }
-
-    /** One call. The second of two events, the end of the work and the return of the caller, emits its result. */
-    private final class Call<T> implements Runnable {
-        private final Callable<T> work;
-        private final AtomicReference<@Nullable MonoSink<T>> sink;
-        private final boolean isWait;
-        private final AtomicBoolean isHalfDone = new AtomicBoolean();
-        private @Nullable T result;
-        private @Nullable Throwable failure;
-
-        Call(Callable<T> work, MonoSink<T> sink, boolean isWait) {
-            this.work = work;
-            this.sink = new AtomicReference<>(sink);
-            this.isWait = isWait;
-        }
-
-        @Override
-        public void run() {
-            try {
-                result = work.call();
-            } catch (Throwable thrown) {
-                failure = thrown;
-            }
-            if (!isHalfDone.compareAndSet(false, true)) {
-                emitElsewhereUnlessEmitted();
-            }
-        }
-
-        void emitElsewhereUnlessEmitted() {
-            if (isWait) {
-                schedule(this::emitOnce);
-            } else if (sink.get() != null) {
-                execute(resultThreads, this::emitOnce);
-            }
-        }
-
-        void emitOnce() {
-            MonoSink<T> waiting = sink.getAndSet(null);
-            if (waiting != null && failure != null) {
-                waiting.error(failure);
-            } else if (waiting != null) {
-                waiting.success(result);
-            }
         }
     }
 

@@ -11,12 +11,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
@@ -40,11 +42,17 @@ public final class Loop {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Netty does not mark its threads, and may be shaded or absent. So an event loop is recognized by its stack. */
+    /**
+     * Netty does not mark the threads that an application gives it, and may be shaded or absent. Its own test,
+     * inEventLoop, needs the loop object of the application. So an event loop is recognized by its stack, once for each
+     * thread.
+     */
     private static final ThreadLocal<Boolean> IS_EVENT_LOOP = ThreadLocal.withInitial(() -> StackWalker.getInstance()
             .walk(frames -> frames.anyMatch(frame -> frame.getClassName().contains("netty")
                     && frame.getClassName().endsWith("EventLoop")
                     && frame.getMethodName().equals("run"))));
+
+    private static final BooleanSupplier NEVER = () -> false;
 
     private final NodeId id;
     private final Scheduler timers;
@@ -318,9 +326,9 @@ public final class Loop {
     }
 
     /**
-     * Runs a call on behalf of the application; see {@link Delivery} for the thread on which the result is emitted. If
-     * a few hundred calls are queued, a caller that may block is slowed down. At the limit of {@link WaitingCalls} it
-     * blocks, and the call of any other caller fails.
+     * Runs a call on behalf of the application; see {@link Delivery} for the thread on which the result is emitted. A
+     * caller that may block waits a moment for a busy loop, and runs the call itself. Other calls are queued. At the
+     * limit of {@link WaitingCalls} it blocks, and the call of any other caller fails.
      */
     public <T> Mono<T> call(Callable<T> work) {
         return callUpdate(withStatusCheck(work), 1);
@@ -333,18 +341,7 @@ public final class Loop {
      *     step of work that was accepted earlier, which is never refused or delayed
      */
     public <T> Mono<T> callUpdate(Callable<T> work, int permits) {
-        return Mono.create(sink -> {
-            serialLoop.reserveStack();
-            if (!waitingCalls.acquire(permits, mayBlock)) {
-                sink.error(WaitingCalls.overloadError("node " + id));
-                return;
-            }
-            Callable<T> releasing = () -> {
-                waitingCalls.release(permits);
-                return callUnlessClosed(work);
-            };
-            delivery.call(releasing, sink, permits == 0 ? () -> false : mayBlock, /* isWait= */ false);
-        });
+        return Mono.create(sink -> start(new Call<>(work, sink, /* isWait= */ false), permits));
     }
 
     /**
@@ -352,14 +349,77 @@ public final class Loop {
      * {@link #delivery()}.
      */
     public <T> Mono<T> callForSubscriber(Callable<T> work) {
-        return Mono.create(sink -> {
-            serialLoop.reserveStack();
-            delivery.call(
-                    () -> callUnlessClosed(withStatusCheck(work)),
-                    sink,
-                    /* mayWait= */ () -> false,
-                    /* isWait= */ true);
-        });
+        return Mono.create(sink -> start(new Call<>(withStatusCheck(work), sink, /* isWait= */ true), 0));
+    }
+
+    private void start(Call<?> call, int permits) {
+        serialLoop.reserveStack();
+        if (!serialLoop.tryRunDirectly(call, permits == 0 ? NEVER : mayBlock)) {
+            if (!waitingCalls.acquire(permits, mayBlock)) {
+                call.sink.error(WaitingCalls.overloadError("node " + id));
+                return;
+            }
+            serialLoop.runReserved(() -> {
+                waitingCalls.release(permits);
+                call.run();
+            });
+        }
+        if (call.steps.incrementAndGet() == Call.READY) {
+            delivery.emitOnCaller(call);
+        }
+    }
+
+    /** One call. The second of two steps, the end of the work and the return of the caller, emits its result. */
+    private final class Call<T> implements Runnable, Delivery.Result {
+        private static final int READY = 2;
+
+        private final Callable<T> work;
+        private final MonoSink<T> sink;
+        private final boolean isWait;
+
+        /** Counts the two steps, and then the attempts to emit. */
+        private final AtomicInteger steps = new AtomicInteger();
+
+        private @Nullable T result;
+        private @Nullable Throwable failure;
+
+        /** @param isWait whether a late result is published like the end of a wait */
+        Call(Callable<T> work, MonoSink<T> sink, boolean isWait) {
+            this.work = work;
+            this.sink = sink;
+            this.isWait = isWait;
+        }
+
+        @Override
+        public void run() {
+            try {
+                result = callUnlessClosed(work);
+            } catch (Throwable thrown) {
+                failure = thrown;
+            }
+            if (steps.incrementAndGet() == READY) {
+                emitElsewhere();
+            }
+        }
+
+        @Override
+        public void emitElsewhere() {
+            if (steps.get() == READY) {
+                delivery.emitElsewhere(this::emitOnce, isWait);
+            }
+        }
+
+        @Override
+        public void emitOnce() {
+            if (steps.getAndIncrement() != READY) {
+                return;
+            }
+            if (failure != null) {
+                sink.error(failure);
+            } else {
+                sink.success(result);
+            }
+        }
     }
 
     private <T> Callable<T> withStatusCheck(Callable<T> work) {

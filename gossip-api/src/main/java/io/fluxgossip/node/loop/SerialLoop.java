@@ -2,19 +2,20 @@ package io.fluxgossip.node.loop;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Runs tasks one at a time, in the order of submission, without a thread of its own. A thread that submits a task
- * while the loop is idle runs that task, and also the tasks that are submitted meanwhile. A thread that finds the loop
- * busy only queues its task. {@link Loop} uses it to guard the protocol core.
+ * Runs tasks one at a time, in the order of submission, without a thread of its own. A thread that submits a task while
+ * the loop is idle runs that task, and also the tasks that are submitted meanwhile. A thread that finds the loop busy
+ * only queues its task, unless it {@linkplain #tryRunDirectly waits for the loop}. {@link Loop} uses it to guard the
+ * protocol core.
  *
  * <p>Invariant: exactly one thread runs tasks while {@link #pendingTasks} is above 0, and none otherwise.
  *
@@ -28,10 +29,13 @@ final class SerialLoop {
 
     private static final int MAX_TASKS_PER_TURN = 64;
 
-    /** Number of queued tasks beyond which callers that may block are slowed down. */
-    private static final int MAX_BACKLOG = 256;
+    /** Number of attempts to enter a busy loop before the caller sleeps between them, and the range of those pauses. */
+    private static final int SPINS = 32;
 
-    /** Longest time that a caller is slowed down. If the backlog takes longer, callers do not wait until it is gone. */
+    private static final long MIN_PAUSE_NANOS = 20_000;
+    private static final long MAX_PAUSE_NANOS = 640_000;
+
+    /** Longest time that a caller waits for the loop. After that, no caller waits until the backlog is gone. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Number of frames of {@link #reserveStack}, which together are deeper than the tasks of the loop. */
@@ -100,25 +104,51 @@ final class SerialLoop {
         return Thread.currentThread().equals(runningThread);
     }
 
-    /** Waits until the queued tasks have run, if they are many and the calling thread may wait. */
-    void awaitIfBacklogged(BooleanSupplier mayWait) {
-        if (pendingTasks.get() > MAX_BACKLOG && !isStalled && mayWait.getAsBoolean()) {
-            CountDownLatch reached = new CountDownLatch(1);
-            run(reached::countDown);
-            try {
-                if (!reached.await(MAX_WAIT_NANOS, TimeUnit.NANOSECONDS)) {
-                    isStalled = true;
-                    run(() -> isStalled = false);
-                }
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
+    /**
+     * Runs a task on this thread if the loop is idle, or becomes so while the caller may wait. Otherwise returns false.
+     * The caller has called {@link #reserveStack()}.
+     */
+    boolean tryRunDirectly(Runnable task, BooleanSupplier mayWait) {
+        if (!tryEnter() && (isStalled || !mayWait.getAsBoolean() || !awaitEntry())) {
+            return false;
+        }
+        runningThread = Thread.currentThread();
+        runSafely(task);
+        endTurn();
+        if (pendingTasks.decrementAndGet() != 0) {
+            runAsCaller();
+        }
+        return true;
+    }
+
+    private boolean tryEnter() {
+        return pendingTasks.get() == 0 && pendingTasks.compareAndSet(0, 1);
+    }
+
+    /** Polls, since waking the waiting callers in turn would cost a change of threads for each of their calls. */
+    private boolean awaitEntry() {
+        long startNanos = System.nanoTime();
+        long pauseNanos = MIN_PAUSE_NANOS;
+        for (int attempt = 0; !tryEnter(); attempt++) {
+            if (attempt < SPINS) {
+                Thread.onSpinWait();
+            } else if (System.nanoTime() - startNanos < MAX_WAIT_NANOS
+                    && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(this, pauseNanos);
+                pauseNanos = Math.min(MAX_PAUSE_NANOS, 2 * pauseNanos);
+            } else {
+                isStalled = true;
+                run(() -> isStalled = false);
+                return false;
             }
         }
+        return true;
     }
 
     /**
      * Uses some kilobytes of stack. A caller that has less left then overflows it here, where nothing has changed yet,
-     * and not in the middle of a task.
+     * and not in the middle of a task. There is no plainer way: the JVM does not tell how much stack is left, and the
+     * core cannot undo half an input.
      */
     void reserveStack() {
         if (!isRunByCurrentThread()) {
@@ -179,9 +209,13 @@ final class SerialLoop {
             runSafely(first == null ? queue.remove() : first);
             tasksRun++;
         }
+        endTurn();
+        return tasksRun;
+    }
+
+    private void endTurn() {
         runSafely(afterEachTurn);
         runningThread = null;
-        return tasksRun;
     }
 
     private void runSafely(Runnable task) {

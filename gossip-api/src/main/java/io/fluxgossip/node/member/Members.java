@@ -6,13 +6,15 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Delivery;
-import io.fluxgossip.node.stream.ChangeFeed;
+import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.Capabilities;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -43,7 +44,7 @@ public final class Members {
 
     private final ConcurrentSkipListMap<String, Member> members = new ConcurrentSkipListMap<>();
     private final Map<String, Member> observers = new ConcurrentHashMap<>();
-    private final ChangeFeed<String, Member> feed;
+    private final ChangeLog<String, Member> changes;
     private final AtomicInteger revision = new AtomicInteger();
     private final Subscribers revisionSubscribers;
     private final NodeId self;
@@ -79,12 +80,18 @@ public final class Members {
         lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
         log = new MemberLog(self, timers);
         revisionSubscribers = new Subscribers(delivery);
-        feed = new ChangeFeed<>(delivery, () -> members.keySet().iterator(), members::get);
+        changes = new ChangeLog<>(
+                new ChangeLog.Source<>(
+                        members::get,
+                        member -> true,
+                        () -> TrieSnapshot.of(List.copyOf(members.values()).stream(), Member::name)),
+                delivery,
+                delivery::runInLoop);
     }
 
     /** Implements {@link GossipNode#members()}. */
     public Flux<MemberEvent> events() {
-        return feed.<MemberEvent>flux(MemberEventSubscription::new);
+        return changes.subscribers().flux(subscriber -> new MemberEventSubscription(subscriber, changes));
     }
 
     /** Adds or replaces a member, and notifies the subscribers. */
@@ -107,7 +114,7 @@ public final class Members {
 
         census = countMembers();
         incrementRevision();
-        feed.changed(List.of(member), Member::name);
+        changes.append(List.of(KeyChange.of(member.name(), previous, member)));
     }
 
     private Census countMembers() {
@@ -143,7 +150,7 @@ public final class Members {
         }
         census = countMembers();
         incrementRevision();
-        feed.changed(List.of(name), Function.identity());
+        changes.append(List.of(KeyChange.of(name, member, null)));
     }
 
     /** Returns the addresses of members that were forgotten after a failure. They may be up behind a partition. */
@@ -243,7 +250,7 @@ public final class Members {
     }
 
     public void completeStreams() {
-        feed.completeStreams();
+        changes.subscribers().completeStreams();
     }
 
     /** Completes the stream of revisions, on which calls rely until the node is closed. */
@@ -260,8 +267,8 @@ public final class Members {
         /** The second event of a change that needs two; null if there is none. */
         private @Nullable MemberEvent queuedEvent;
 
-        MemberEventSubscription(CoreSubscriber<? super MemberEvent> subscriber, ChangeFeed<String, Member> feed) {
-            super(subscriber, feed);
+        MemberEventSubscription(CoreSubscriber<? super MemberEvent> subscriber, ChangeLog<String, Member> log) {
+            super(subscriber, log, /* updatesOnly= */ false);
         }
 
         @Override

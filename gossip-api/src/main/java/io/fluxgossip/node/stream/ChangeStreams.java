@@ -10,21 +10,23 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Delivery;
-import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.stream.PartialFeeds.Part;
+import io.fluxgossip.node.stream.PartialLogs.Part;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Store;
+import io.fluxgossip.protocol.table.StoreSnapshot;
+import io.fluxgossip.protocol.table.TrieSnapshot;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -33,8 +35,8 @@ import reactor.core.publisher.Flux;
  * topic. Each subscriber is attached where only the keys that it watches wake it:
  *
  * <ul>
- *   <li>a subscriber of all keys to the {@link ChangeFeed} of the whole topic;
- *   <li>a subscriber of a set of keys, or of a prefix, to one of the {@link PartialFeeds};
+ *   <li>a subscriber of all keys to the {@link ChangeLog} of the whole topic;
+ *   <li>a subscriber of a set of keys, or of a prefix, to one of the {@link PartialLogs};
  *   <li>a subscriber of one key's value to {@link SubscribersByKey}.
  * </ul>
  *
@@ -44,18 +46,15 @@ public final class ChangeStreams<K, V> {
 
     private static final int MAX_DROPPED_VERSIONS = 1_024;
 
-    private static final Function<Update, Bytes> KEY = Update::key;
-    private static final ChangeFeed.PreviousValue<Update, Entry> PREVIOUS_VISIBLE = ChangeStreams::previousVisibleEntry;
-
     private final Store store;
     private final EntryCodec<K, V> codec;
-    private final ChangeFeed<Bytes, Entry> allKeysFeed;
-    private final PartialFeeds partialFeeds;
-    private final Consumer<Runnable> runInLoop;
+    private final Delivery delivery;
+    private final ChangeLog<Bytes, Entry> allKeys;
+    private final PartialLogs partialLogs = new PartialLogs(this::logOf);
     private final SubscribersByKey valueSubscribers;
 
-    /** Number of updates-only subscribers, in all feeds, whose {@link StartingState} is not settled yet. */
-    private final AtomicInteger startingSubscriberCount = new AtomicInteger();
+    /** The tasks of logs that wait until the store has been loaded; null from then on. Used within the loop. */
+    private @Nullable List<Runnable> untilOpened = new ArrayList<>();
 
     /**
      * The versions of the latest values that were <i>dropped</i>: removed because the other members had deleted them
@@ -64,16 +63,62 @@ public final class ChangeStreams<K, V> {
     private final Set<Version> droppedVersions =
             Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_DROPPED_VERSIONS)));
 
-    public ChangeStreams(Store store, EntryCodec<K, V> codec, Loop loop) {
-        Delivery delivery = loop.delivery();
-        this.runInLoop = loop::run;
+    public ChangeStreams(Store store, EntryCodec<K, V> codec, Delivery delivery) {
         this.store = store;
         this.codec = codec;
-        Function<Supplier<Iterator<Bytes>>, ChangeFeed<Bytes, Entry>> feedFactory =
-                feedKeys -> new ChangeFeed<>(delivery, feedKeys, this::visibleEntry, startingSubscriberCount);
-        this.allKeysFeed = feedFactory.apply(store::keys);
-        this.partialFeeds = new PartialFeeds(store::keys, feedFactory);
+        this.delivery = delivery;
+        this.allKeys = logOf(store::snapshot);
         this.valueSubscribers = new SubscribersByKey(delivery);
+    }
+
+    private ChangeLog<Bytes, Entry> logOf(Supplier<StoreSnapshot<Bytes, Entry>> snapshots) {
+        return new ChangeLog<>(
+                new ChangeLog.Source<>(store::get, Entry::isShown, snapshots), delivery, this::runWhenOpened);
+    }
+
+    private ChangeLog<Bytes, Entry> logOf(Part part) {
+        return logOf(() -> snapshotOf(part));
+    }
+
+    /**
+     * Copies the entries of a part. The whole topic is searched outside the loop, but at once, so that it is released.
+     */
+    private StoreSnapshot<Bytes, Entry> snapshotOf(Part part) {
+        if (part instanceof Part.Keys keySet) {
+            List<Entry> held = keySet.keys().stream()
+                    .map(store::get)
+                    .filter(Objects::nonNull)
+                    .toList();
+            return TrieSnapshot.of(held.stream(), Entry::key);
+        }
+        Bytes prefix = ((Part.Prefix) part).prefix();
+        Iterable<Entry> all = store.liveEntries();
+        Stream<Entry> selected = Stream.of(all)
+                .flatMap(entries -> StreamSupport.stream(entries.spliterator(), false))
+                .filter(entry -> entry.key().startsWith(prefix));
+        TrieSnapshot<Bytes, Entry, Entry> snapshot = TrieSnapshot.of(selected, Entry::key);
+        delivery.schedule(snapshot::trie);
+        return snapshot;
+    }
+
+    private void runWhenOpened(Runnable task) {
+        delivery.runInLoop(() -> {
+            if (untilOpened == null) {
+                task.run();
+            } else {
+                untilOpened.add(task);
+            }
+        });
+    }
+
+    /** Serves the subscribers that have waited for the topic. Its entries were loaded without changes. */
+    public void onOpened() {
+        List<Runnable> waiting = untilOpened;
+        untilOpened = null;
+        if (waiting != null) {
+            waiting.forEach(delivery::runInLoop);
+            valueSubscribers.notifyAllChanged();
+        }
     }
 
     /** Returns the entry of a key if it is visible; null otherwise. */
@@ -83,38 +128,34 @@ public final class ChangeStreams<K, V> {
     }
 
     public Flux<Change<K, V>> changes() {
-        return allKeysFeed.flux(subscriptionFactory(/* updatesOnly= */ false));
+        return changesOf(allKeys, /* updatesOnly= */ false);
     }
 
     /** Emits the encoded keys whose visible entry changes after the subscription. */
     public Flux<Bytes> changedKeys() {
-        return allKeysFeed.flux((subscriber, feed) ->
-                new KeyedSubscription<Bytes, Entry, Bytes>(subscriber, feed, new StartingState<>(runInLoop)) {
-                    @Override
-                    public Bytes toElement(Bytes key, @Nullable Entry before, @Nullable Entry current) {
-                        return key;
-                    }
-                });
+        return allKeys.subscribers()
+                .flux(subscriber ->
+                        new KeyedSubscription<Bytes, Entry, Bytes>(subscriber, allKeys, /* updatesOnly= */ true) {
+                            @Override
+                            public Bytes toElement(Bytes key, @Nullable Entry before, @Nullable Entry current) {
+                                return key;
+                            }
+                        });
     }
 
-    /** @param updatesOnly whether the subscriber skips the entries that exist when it subscribes */
-    private ChangeFeed.SubscriptionFactory<Bytes, Entry, Change<K, V>> subscriptionFactory(boolean updatesOnly) {
-        return (subscriber, feed) -> new ChangesSubscription<>(
-                subscriber,
-                feed,
-                store,
-                codec,
-                droppedVersions::contains,
-                updatesOnly ? new StartingState<>(runInLoop) : null);
+    private Flux<Change<K, V>> changesOf(ChangeLog<Bytes, Entry> log, boolean updatesOnly) {
+        return log.subscribers()
+                .flux(subscriber -> new ChangesSubscription<>(
+                        subscriber, log, store, codec, droppedVersions::contains, updatesOnly));
     }
 
     /** Emits the changes of the keys that a watch selects; see {@link Topic#changes(Watch)}. */
     public Flux<Change<K, V>> changes(Watch<K> selected) {
         WatchParts<K> watch = WatchParts.of(selected);
-        ChangeFeed.SubscriptionFactory<Bytes, Entry, Change<K, V>> factory = subscriptionFactory(watch.updatesOnly());
+
         return Flux.defer(() -> partOf(watch)
-                        .map(part -> partialFeeds.flux(part, factory))
-                        .orElseGet(() -> allKeysFeed.flux(factory)))
+                        .map(part -> partialLogs.flux(part, log -> changesOf(log, watch.updatesOnly())))
+                        .orElseGet(() -> changesOf(allKeys, watch.updatesOnly())))
                 .filter(change -> isWanted(watch, change));
     }
 
@@ -151,47 +192,33 @@ public final class ChangeStreams<K, V> {
         });
     }
 
-    /** Notifies the subscribers of the updated keys. Called when the store contains the updates. */
-    public void changed(List<Update> updates) {
-        for (int i = 0; i < updates.size(); i++) {
-            Update update = updates.get(i);
-            Entry previous = update.previous();
-            if (update.dropped() && previous != null) {
-                droppedVersions.add(previous.version());
+    /** Notifies the subscribers of the changed keys. Called within the loop, when the store contains the changes. */
+    public void changed(List<? extends KeyChange<Bytes, Entry>> changes) {
+        for (int i = 0; i < changes.size(); i++) {
+            KeyChange<Bytes, Entry> change = changes.get(i);
+            if (change instanceof Update update && update.dropped()) {
+                droppedVersions.add(Objects.requireNonNull(update.previous()).version());
             }
+            partialLogs.append(change);
+            valueSubscribers.notifyChanged(change.key());
         }
-        allKeysFeed.changed(updates, KEY, PREVIOUS_VISIBLE);
-        for (int i = 0; i < updates.size(); i++) {
-            Update update = updates.get(i);
-            partialFeeds.changed(update);
-            valueSubscribers.notifyChanged(update.key());
-        }
-    }
-
-    /** Returns the entry that an update has replaced if it was visible; null otherwise. */
-    static @Nullable Entry previousVisibleEntry(Update update) {
-        Entry previous = update.previous();
-        return previous == null || !previous.isShown() ? null : previous;
-    }
-
-    /** Returns whether a subscriber needs the previous entries in the updates that are passed to {@link #changed}. */
-    public boolean needsPreviousValues() {
-        return startingSubscriberCount.get() > 0;
+        allKeys.append(changes);
     }
 
     /** Completes all streams, after their subscribers have received the remaining changes. */
     public void completeStreams() {
-        allKeysFeed.completeStreams();
-        partialFeeds.completeStreams();
+        delivery.runInLoop(this::onOpened);
+        allKeys.subscribers().completeStreams();
+        partialLogs.completeStreams();
         valueSubscribers.completeStreams();
     }
 
     public int subscriberCount() {
-        return allKeysFeed.subscribers().size() + partialFeeds.subscriberCount() + valueSubscribers.size();
+        return allKeys.subscribers().size() + partialLogs.subscriberCount() + valueSubscribers.size();
     }
 
-    /** Returns the number of changes that the subscribers of the whole topic have skipped; see {@link ChangeFeed}. */
+    /** Returns the number of changes that the subscribers of the whole topic have skipped; see {@link ChangeLog}. */
     public long conflatedCount() {
-        return allKeysFeed.conflatedCount();
+        return allKeys.conflatedCount();
     }
 }

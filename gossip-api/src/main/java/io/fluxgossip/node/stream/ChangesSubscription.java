@@ -29,16 +29,16 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
      *
      * @param isDropped tests whether the value with a version was removed because the other members had deleted it and
      *     purged the tombstone
-     * @param startingState set for a subscriber that skips the existing entries; null otherwise
+     * @param updatesOnly whether the subscriber skips the existing entries
      */
     ChangesSubscription(
             CoreSubscriber<? super Change<K, V>> subscriber,
-            ChangeFeed<Bytes, Entry> feed,
+            ChangeLog<Bytes, Entry> log,
             Store store,
             EntryCodec<K, V> codec,
             Predicate<Version> isDropped,
-            @Nullable StartingState<Bytes, Entry> startingState) {
-        super(subscriber, feed, startingState);
+            boolean updatesOnly) {
+        super(subscriber, log, updatesOnly);
         this.isDropped = isDropped;
         this.store = store;
         this.codec = codec;

@@ -86,6 +86,13 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         }
     }
 
+    /** Works like {@link #wake}, but leaves a subscriber without demand to be woken by its next request. */
+    final void wakeIfWaiting() {
+        if (requested.get() > 0 || isSourceComplete) {
+            wake();
+        }
+    }
+
     /** Records that the source will not change any more. The stream completes after its remaining elements. */
     final void onSourceComplete() {
         isSourceComplete = true;
@@ -151,7 +158,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     private void completeIfNothingIsLeft() {
         boolean wasUpToDate = isUpToDate(); // read first, so that no change between the two calls is missed
         lookahead = nextOrFailure();
-        boolean isExhausted = lookahead == null && wasUpToDate;
+        boolean isExhausted = lookahead == null && wasUpToDate && isUpToDate();
         if (isExhausted && !checkTerminated()) {
             terminate();
             subscriber.onComplete();

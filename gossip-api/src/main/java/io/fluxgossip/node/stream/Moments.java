@@ -6,7 +6,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import io.fluxgossip.protocol.table.HashTrie;
@@ -72,7 +72,7 @@ public final class Moments {
      * The last update of each key since the last capture; null if the next snapshot reads the whole topic. Used within
      * the loop.
      */
-    private @Nullable Map<Bytes, Update> pendingUpdates;
+    private @Nullable Map<Bytes, KeyChange<Bytes, Entry>> pendingUpdates;
 
     /** @param store the entries that readers see: the replica, or what is merged from it */
     public Moments(Loop loop, Store store, Replica replica) {
@@ -97,9 +97,9 @@ public final class Moments {
      * Records updates that the store already contains, and wakes the subscribers. An empty list means that only the
      * digest has advanced.
      */
-    public void changed(List<Update> newUpdates) {
+    public void changed(List<? extends KeyChange<Bytes, Entry>> newUpdates) {
         assert loop.isWithin();
-        Map<Bytes, Update> collected = pendingUpdates;
+        Map<Bytes, KeyChange<Bytes, Entry>> collected = pendingUpdates;
         if (collected != null) {
             newUpdates.forEach(update -> collected.put(update.key(), update));
             if (collected.size() > store.size() + MAX_EXTRA_KEYS) {
@@ -146,7 +146,7 @@ public final class Moments {
     /** Captures the state of the topic, and returns the work that builds its snapshot. */
     private Supplier<@Nullable Moment> capture() {
         assert loop.isWithin();
-        Map<Bytes, Update> collected = pendingUpdates;
+        Map<Bytes, KeyChange<Bytes, Entry>> collected = pendingUpdates;
         if (subscribers.isEmpty()) {
             pendingUpdates = null;
             return () -> null;
@@ -162,8 +162,7 @@ public final class Moments {
             Iterable<Entry> all = store.liveEntries();
             return () -> new Moment(number, rebuild(before, all), digest, writer, gcWatermark);
         }
-        Store.UpdateResolver results = store.updateResolver();
-        return () -> new Moment(number, applyUpdates(before, collected.values(), results), digest, writer, gcWatermark);
+        return () -> new Moment(number, applyUpdates(before, collected.values()), digest, writer, gcWatermark);
     }
 
     /** Builds a map of all entries, which shares the unchanged ones with the previous map. */
@@ -180,10 +179,10 @@ public final class Moments {
     }
 
     private static HashTrie<Bytes, Entry> applyUpdates(
-            HashTrie<Bytes, Entry> before, Collection<Update> updates, Store.UpdateResolver results) {
+            HashTrie<Bytes, Entry> before, Collection<KeyChange<Bytes, Entry>> updates) {
         HashTrie<Bytes, Entry> result = before;
-        for (Update update : updates) {
-            Entry entry = results.entryAfter(update);
+        for (KeyChange<Bytes, Entry> update : updates) {
+            Entry entry = update.entry();
             Entry visible = entry != null && entry.isShown() ? entry : null;
             if (!Objects.equals(visible, result.get(update.key()))) {
                 result = result.with(update.key(), visible);

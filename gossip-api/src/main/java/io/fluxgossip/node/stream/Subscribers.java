@@ -1,9 +1,11 @@
 package io.fluxgossip.node.stream;
 
 import io.fluxgossip.node.loop.Delivery;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
@@ -24,6 +26,10 @@ public final class Subscribers {
     private final Runnable onRemoved;
     private final Delivery.Task wakeTask;
     private final Set<ConflatedSubscription<?>> subscriptions = ConcurrentHashMap.newKeySet();
+
+    /** All subscriptions if they are few; null otherwise. */
+    private volatile @Nullable List<ConflatedSubscription<?>> few = List.of();
+
     private volatile boolean ended;
 
     public Subscribers(Delivery delivery) {
@@ -54,7 +60,12 @@ public final class Subscribers {
     /** Adds a subscription, which changes wake from here on. */
     <S extends ConflatedSubscription<?>> S register(S subscription) {
         subscriptions.add(subscription);
+        listFew();
         return subscription;
+    }
+
+    private synchronized void listFew() {
+        few = subscriptions.size() > MAX_INLINE ? null : List.copyOf(subscriptions);
     }
 
     /** Starts a subscription. It has to be registered first, so that it misses no change after its first read. */
@@ -67,6 +78,7 @@ public final class Subscribers {
 
     void remove(ConflatedSubscription<?> subscription) {
         if (subscriptions.remove(subscription)) {
+            listFew();
             onRemoved.run();
         }
     }
@@ -85,16 +97,19 @@ public final class Subscribers {
 
     /** Wakes all subscriptions, because the source has changed. */
     public void notifyChanged() {
-        if (subscriptions.size() > MAX_INLINE) {
+        List<ConflatedSubscription<?>> inline = few;
+        if (inline == null) {
             wakeTask.request();
-        } else {
-            wakeAll();
+            return;
+        }
+        for (int i = 0; i < inline.size(); i++) {
+            inline.get(i).wakeIfWaiting();
         }
     }
 
     /** Wakes all subscriptions on this thread. Returns false, so that it can be the work of a task. */
     boolean wakeAll() {
-        subscriptions.forEach(ConflatedSubscription::wake);
+        subscriptions.forEach(ConflatedSubscription::wakeIfWaiting);
         return false;
     }
 

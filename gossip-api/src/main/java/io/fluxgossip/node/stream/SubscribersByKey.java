@@ -67,6 +67,10 @@ public final class SubscribersByKey {
         }
     }
 
+    void notifyAllChanged() {
+        byKey.values().forEach(Subscribers::notifyChanged);
+    }
+
     public int size() {
         return byKey.values().stream().mapToInt(Subscribers::size).sum();
     }

@@ -40,6 +40,7 @@ import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.MergedTopic;
@@ -182,7 +183,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                 : null;
 
         this.mode = spec.config().mode();
-        this.streams = new ChangeStreams<>(store, codec, loop);
+        this.streams = new ChangeStreams<>(store, codec, loop.delivery());
         this.wholeTopic =
                 new WholeTopicReader<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, ready);
         this.modeSubscribers = new Subscribers(loop.delivery());
@@ -258,7 +259,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Version> put(K key, V value) {
-        return put(key, value, Put.plain());
+        return Mono.defer(() -> inlet.write(codec.encodeWrite(key, value, null, null)));
     }
 
     @Override
@@ -542,9 +543,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             events.onEventsChanged();
             return;
         }
-        List<Update> visibleUpdates =
-                cells == null ? updates : cells.mergeUpdates(updates, streams.needsPreviousValues());
-        if (cells != null) {
+        if (cells == null) {
+            publish(updates);
+        } else {
+            cells.onUpdates(updates);
             replica.chargeMergedKeys(store.size());
         }
         if (propagationTimers != null) {
@@ -552,12 +554,11 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                     .flatMap(update -> Stream.ofNullable(update.entry()))
                     .forEach(propagationTimers::onApplied);
         }
-        publish(visibleUpdates);
     }
 
-    private void publish(List<Update> visibleUpdates) {
-        streams.changed(visibleUpdates);
-        wholeTopic.onUpdates(visibleUpdates);
+    private void publish(List<? extends KeyChange<Bytes, Entry>> changes) {
+        streams.changed(changes);
+        wholeTopic.onUpdates(changes);
     }
 
     @Override
@@ -647,9 +648,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             ready.onErrorComplete().subscribe();
         }
         if (cells != null) {
-            streams.changed(cells.onOpened(replica));
+            cells.onOpened(replica);
             replica.chargeMergedKeys(store.size());
         }
+        streams.onOpened();
         wholeTopic.onOpened();
     }
 

@@ -12,6 +12,7 @@ import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.merge.MergedStore;
@@ -56,8 +57,8 @@ public final class MergedCells<K, V> {
     private final MergedTopic topic;
     private final Supplier<Mode> mode;
 
-    /** Receives the changes of merged values that no update of a cell has caused. */
-    private final Consumer<List<Update>> onKeysChanged;
+    /** Receives the changes of merged values. */
+    private final Consumer<List<KeyChange<Bytes, Entry>>> onKeysChanged;
 
     MergedCells(
             Loop loop,
@@ -66,7 +67,7 @@ public final class MergedCells<K, V> {
             EntryCodec<K, V> codec,
             MergedTopic topic,
             Supplier<Mode> mode,
-            Consumer<List<Update>> onKeysChanged) {
+            Consumer<List<KeyChange<Bytes, Entry>>> onKeysChanged) {
         this.onKeysChanged = onKeysChanged;
         this.loop = loop;
         this.core = core;
@@ -166,14 +167,12 @@ public final class MergedCells<K, V> {
     // Called by the topic
 
     /**
-     * Merges the cells that the replica holds when the topic is opened, and starts the periodic cleanup. Returns an
-     * update for each key whose merged value may have changed.
+     * Merges the cells that the replica holds when the topic is opened, and starts the periodic cleanup.
      */
-    List<Update> onOpened(Replica replica) {
+    void onOpened(Replica replica) {
         assert loop.isWithin();
-        List<Update> changedKeys = topic.onOpened(loop.now(), replica.writer(), replica);
+        onKeysChanged.accept(topic.onOpened(loop.now(), replica.writer(), replica));
         cleanUp();
-        return changedKeys;
     }
 
     /**
@@ -183,7 +182,7 @@ public final class MergedCells<K, V> {
     private void cleanUp() {
         assert loop.isWithin();
         if (!inlet.isClosed()) {
-            List<Update> released = topic.releaseKeptCells();
+            List<KeyChange<Bytes, Entry>> released = topic.releaseKeptCells();
             if (!released.isEmpty()) {
                 onKeysChanged.accept(released);
             }
@@ -220,13 +219,9 @@ public final class MergedCells<K, V> {
                         PROPAGATION_INTERVALS * current.interval().toMillis());
     }
 
-    /**
-     * Merges changed cells, and returns an update for each key whose merged value may have changed.
-     *
-     * @param needsPrevious whether the returned updates must contain the previous merged value
-     */
-    List<Update> mergeUpdates(List<Update> cellUpdates, boolean needsPrevious) {
+    /** Merges changed cells. */
+    void onUpdates(List<Update> cellUpdates) {
         assert loop.isWithin();
-        return topic.onCellsChanged(cellUpdates, needsPrevious);
+        onKeysChanged.accept(topic.onCellsChanged(cellUpdates));
     }
 }

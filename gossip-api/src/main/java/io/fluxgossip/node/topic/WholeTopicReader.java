@@ -4,6 +4,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.View;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.codec.EntryCodec;
@@ -16,7 +17,7 @@ import io.fluxgossip.node.stream.StateDecoder;
 import io.fluxgossip.node.view.LocalView;
 import io.fluxgossip.node.view.NumberedState;
 import io.fluxgossip.node.view.ViewEngine;
-import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.List;
@@ -156,7 +157,7 @@ final class WholeTopicReader<K, V> {
     }
 
     /** Passes updates that the store contains already to the streams. */
-    void onUpdates(List<Update> updates) {
+    void onUpdates(List<? extends KeyChange<Bytes, Entry>> updates) {
         convergedStates.onTopicChanged();
         moments.changed(updates);
     }

@@ -63,9 +63,13 @@ final class TrailingAnnouncements {
     void recordPush(OpenTopic topic, NodeId origin, @Nullable NodeId from) {
         if (!context.config().announceAfter().isZero()) {
             Pending pending = pendingOf(topic);
-            pending.lastPushes.remove(origin);
-            pending.lastPushes.put(origin, new LastPush(context.nowMillis(), from == null ? context.self() : from));
-            pending.alarm.arm(Math.max(MIN_TIMER_MILLIS, delayMillis(topic)));
+            NodeId sender = from == null ? context.self() : from;
+            LastPush last = pending.lastPushes.get(origin);
+            if (last == null || last.atMillis != context.nowMillis() || !last.from.equals(sender)) {
+                pending.lastPushes.remove(origin);
+                pending.lastPushes.put(origin, new LastPush(context.nowMillis(), sender));
+                pending.alarm.arm(Math.max(MIN_TIMER_MILLIS, delayMillis(topic)));
+            }
         }
     }
 
@@ -76,9 +80,12 @@ final class TrailingAnnouncements {
     }
 
     private Pending pendingOf(OpenTopic topic) {
-        return pendingByTopic.computeIfAbsent(
-                topic.name(),
-                name -> new Pending(new Alarm(context, Timer.of(Timer.Kind.TRAILING_ANNOUNCEMENT, name))));
+        Pending pending = pendingByTopic.get(topic.name());
+        if (pending == null) {
+            pending = new Pending(new Alarm(context, Timer.of(Timer.Kind.TRAILING_ANNOUNCEMENT, topic.name())));
+            pendingByTopic.put(topic.name(), pending);
+        }
+        return pending;
     }
 
     void forget(OpenTopic topic) {

@@ -13,7 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param dropped whether the entry was removed because the other members had deleted it and forgotten the delete
  */
 public record Update(
-        Bytes key, @Nullable Entry entry, @Nullable Entry previous, boolean dropped) {
+        Bytes key, @Nullable Entry entry, @Nullable Entry previous, boolean dropped)
+        implements KeyChange<Bytes, Entry> {
+
+    @Override
+    public int retainedBytes() {
+        return previous == null ? 0 : previous.payloadBytes();
+    }
 
     /** Whether the key has changed to the write with this version. */
     public boolean isOf(@Nullable Version version) {

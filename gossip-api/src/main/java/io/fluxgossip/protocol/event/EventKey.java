@@ -58,7 +58,11 @@ public final class EventKey {
 
     /** Returns the number of an event. */
     public static long numberOf(Bytes key) {
-        return key.asByteBuffer().getLong(key.size() - NUMBER_BYTES);
+        long number = 0;
+        for (int i = key.size() - NUMBER_BYTES; i < key.size(); i++) {
+            number = number << Byte.SIZE | Byte.toUnsignedInt(key.at(i));
+        }
+        return number;
     }
 
     /**

@@ -202,7 +202,11 @@ public final class KeptEvents {
      */
     private boolean renewIfBehindGap(Entry event, List<Update> updates) {
         long oldWatermark = replica.watermark(event.origin());
-        Set<Entry> toRenew = new LinkedHashSet<>(senders.giveUpBefore(event));
+        List<Entry> waiting = senders.giveUpBefore(event);
+        if (waiting.isEmpty() && oldWatermark >= event.timestamp()) {
+            return false;
+        }
+        Set<Entry> toRenew = new LinkedHashSet<>(waiting);
         if (oldWatermark < event.timestamp()) {
             replica.closeGapBefore(event);
             // The segment lists no entries, so all held events in its range are added.

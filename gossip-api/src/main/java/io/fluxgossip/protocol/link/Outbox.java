@@ -26,10 +26,12 @@ public final class Outbox implements MemberMessenger {
         this.links = links;
     }
 
-    /** Marks a connection that may have a message to send. */
+    /** Marks a connection that may have a message to send. One without room is marked when it has room again. */
     public void wake(PeerLink link) {
-        woken.add(link);
-        context.defer(FollowUp.PUSHES);
+        if (link.pushes().isReady()) {
+            woken.add(link);
+            context.defer(FollowUp.PUSHES);
+        }
     }
 
     /** Marks the link to a peer, which need not be connected yet. */

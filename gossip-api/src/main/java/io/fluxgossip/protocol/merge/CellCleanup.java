@@ -28,10 +28,8 @@ interface CellCleanup {
     /** Called before {@link #onCellChanged} with each update that removes the value of a cell. */
     default void onValueRemoved(Update update, @Nullable NodeId deleter) {}
 
-    /** Removes cells from the {@link MergedStore} that only it has kept, and returns their slots. */
-    default List<Slot> releaseKeptCells() {
-        return List.of();
-    }
+    /** Removes cells from the {@link MergedStore} that only it has kept. */
+    default void releaseKeptCells() {}
 
     /** Runs one cleanup pass, and returns the writes that this node has to apply. */
     List<PendingWrite> collectWrites();

@@ -115,18 +115,15 @@ final class CounterCleanup implements CellCleanup {
 
     /** An overdue cell is part of the base if it is older than that. {@link #collectWrites} absorbs the others. */
     @Override
-    public List<Slot> releaseKeptCells() {
-        List<Slot> changed = new ArrayList<>();
+    public void releaseKeptCells() {
         for (Slot slot : overdueSlots()) {
             for (Entry cell : cellsOf(slot).removedBeforeBase()) {
                 store.replace(slot, cellsOf(slot).without(cell), cell.over());
-                changed.add(slot);
             }
             if (!cellsOf(slot).hasRemovedCells()) {
                 removedSinceMillis.remove(slot);
             }
         }
-        return changed;
     }
 
     /**

@@ -48,6 +48,12 @@ final class MergedKey {
         return cells;
     }
 
+    /** Estimates, without merging, the bytes that this state does not share with the next one. */
+    int estimateBytes() {
+        Entry merged = lastComputed();
+        return changedCell.payloadBytes() + (merged == null ? 0 : merged.payloadBytes());
+    }
+
     /**
      * Returns the entry that readers see. If a change of the cells has left the merged value equal, this is the same
      * entry as before, so that readers see no change.

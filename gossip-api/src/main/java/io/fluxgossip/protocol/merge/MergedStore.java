@@ -2,9 +2,12 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.store.Store;
 import io.fluxgossip.protocol.table.HashTrie;
+import io.fluxgossip.protocol.table.StoreSnapshot;
+import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,6 +36,29 @@ public final class MergedStore implements Store {
 
     /** The tombstones of keys that have lost their last cell. They show whether a key expired or was deleted. */
     private final Map<Bytes, Entry> removedKeys = Collections.synchronizedMap(new RecentMap<>(MAX_REMOVED_KEYS));
+
+    /** The change of each key since the last call of {@link #takeChanges}. */
+    private Map<Bytes, Change> changes = new LinkedHashMap<>();
+
+    /** The change of a key. Its entries are merged when a reader asks for them. */
+    private record Change(
+            Bytes key, @Nullable MergedKey before, @Nullable MergedKey after) implements KeyChange<Bytes, Entry> {
+
+        @Override
+        public @Nullable Entry previous() {
+            return before == null ? null : before.entry();
+        }
+
+        @Override
+        public @Nullable Entry entry() {
+            return after == null ? null : after.entry();
+        }
+
+        @Override
+        public int retainedBytes() {
+            return before == null ? 0 : before.estimateBytes();
+        }
+    }
 
     private volatile Snapshot snapshot = new Snapshot(HashTrie.empty(), 0);
 
@@ -103,9 +129,21 @@ public final class MergedStore implements Store {
         if (cellsAfter.isEmpty()) {
             removedKeys.put(slot.key(), after.entry());
         }
+        MergedKey stored = cellsAfter.isEmpty() ? null : after;
+        changes.merge(
+                slot.key(),
+                new Change(slot.key(), before, stored),
+                (first, last) -> new Change(first.key, first.before, last.after));
         return new Snapshot(
-                current.keys.with(slot.key(), cellsAfter.isEmpty() ? null : after),
+                current.keys.with(slot.key(), stored),
                 current.shownCount + (cellsAfter.isShown() ? 1 : 0) - (cellsBefore.isShown() ? 1 : 0));
+    }
+
+    /** Returns the changes of keys since the last call, one for each key. */
+    List<KeyChange<Bytes, Entry>> takeChanges() {
+        List<KeyChange<Bytes, Entry>> taken = List.copyOf(changes.values());
+        changes = new LinkedHashMap<>();
+        return taken;
     }
 
     // Called from any thread
@@ -168,16 +206,9 @@ public final class MergedStore implements Store {
         };
     }
 
-    /**
-     * Returns a function that finds the merged entry for an update in the current snapshot. Updates of a merging topic
-     * contain no new entry, since merging is left to the reader.
-     */
     @Override
-    public UpdateResolver updateResolver() {
+    public StoreSnapshot<Bytes, Entry> snapshot() {
         HashTrie<Bytes, MergedKey> keys = snapshot.keys;
-        return update -> {
-            MergedKey merged = keys.get(update.key());
-            return merged == null ? null : merged.entry();
-        };
+        return new TrieSnapshot<>(() -> keys, MergedKey::entry);
     }
 }

@@ -5,13 +5,12 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -94,6 +93,7 @@ public final class MergedTopic {
         List<Entry> held = new ArrayList<>();
         cells.liveEntries().forEach(held::add);
         store.apply(held, onMalformed);
+        store.takeChanges();
         loaded = held;
     }
 
@@ -102,9 +102,9 @@ public final class MergedTopic {
      *
      * @param origin the origin of this node's writes to the topic
      * @param replica the cells. Those that have ended since {@link #load} are removed from the store
-     * @return an update for each key whose merged value may have changed
+     * @return a change for each key whose merged value may have changed
      */
-    public List<Update> onOpened(long nowMillis, NodeId origin, Replica replica) {
+    public List<KeyChange<Bytes, Entry>> onOpened(long nowMillis, NodeId origin, Replica replica) {
         writers.onOpened(nowMillis, origin);
         replica.capacity().setReplacementTest(this::replacesHeldCell);
         this.replica = replica;
@@ -116,7 +116,7 @@ public final class MergedTopic {
         loaded = List.of();
         held.addAll(replica.tombstonesAndExpiring());
         replica.liveEntries().forEach(held::add);
-        return toKeyUpdates(applyCells(held), Map.of());
+        return applyCells(held);
     }
 
     private boolean replacesHeldCell(Entry cell) {
@@ -142,13 +142,9 @@ public final class MergedTopic {
     }
 
     /**
-     * Applies changes of cells in the replica, and returns an update for each key whose merged value may have changed.
-     * These updates contain no new entry: the reader gets that from the {@link #store}.
-     *
-     * @param needsPrevious whether the updates must contain the previous merged entry, which may cost a merge
+     * Applies changes of cells in the replica, and returns a change for each key whose merged value may have changed.
      */
-    public List<Update> onCellsChanged(List<Update> cellUpdates, boolean needsPrevious) {
-        Map<Bytes, Entry> previousByKey = needsPrevious ? mergedEntriesOf(cellUpdates) : Map.of();
+    public List<KeyChange<Bytes, Entry>> onCellsChanged(List<Update> cellUpdates) {
         for (Update update : cellUpdates) {
             Entry previous = update.previous();
             Entry entry = update.entry();
@@ -159,33 +155,7 @@ public final class MergedTopic {
                 cleanup.onValueRemoved(update, entry == null ? lastWriterOf(update.key()) : entry.origin());
             }
         }
-        List<Entry> cells = cellUpdates.stream().flatMap(MergedTopic::cellAfter).toList();
-        return toKeyUpdates(applyCells(cells), previousByKey);
-    }
-
-    /** Returns the entries that readers currently see for the keys to which these cells belong. */
-    private Map<Bytes, Entry> mergedEntriesOf(List<Update> cellUpdates) {
-        Map<Bytes, Entry> entries = new HashMap<>();
-        for (Update update : cellUpdates) {
-            try {
-                Bytes key = Slot.fromCellKey(update.key()).key();
-                Entry merged = store.get(key);
-                if (merged != null) {
-                    entries.put(key, merged);
-                }
-            } catch (RuntimeException malformed) {
-                // applyCells reports the malformed entry afterwards.
-            }
-        }
-        return entries;
-    }
-
-    private static List<Update> toKeyUpdates(Collection<Slot> slots, Map<Bytes, Entry> previousByKey) {
-        Set<Bytes> keys = new LinkedHashSet<>();
-        slots.forEach(slot -> keys.add(slot.key()));
-        return keys.stream()
-                .map(key -> new Update(key, null, previousByKey.get(key), false))
-                .toList();
+        return applyCells(cellUpdates.stream().flatMap(MergedTopic::cellAfter).toList());
     }
 
     /** Returns the new entry of a cell. If the update has left none, returns the previous entry without its value. */
@@ -196,8 +166,8 @@ public final class MergedTopic {
                 : Stream.ofNullable(previous).map(Entry::over);
     }
 
-    /** Applies cells to the store, records what has to be cleaned up later, and returns the slots of the cells. */
-    private Collection<Slot> applyCells(List<Entry> cells) {
+    /** Applies cells to the store, records what has to be cleaned up later, and returns the changes of keys. */
+    private List<KeyChange<Bytes, Entry>> applyCells(List<Entry> cells) {
         Function<Bytes, Cells> before = store.currentCells();
         Map<Entry, Slot> slots = store.apply(cells, onMalformed);
         slots.forEach((cell, slot) -> {
@@ -212,7 +182,7 @@ public final class MergedTopic {
                 onRedundant(redundant);
             }
         });
-        return slots.values();
+        return store.takeChanges();
     }
 
     /**
@@ -231,12 +201,10 @@ public final class MergedTopic {
 
     // Cleanup
 
-    /** Gives up the removed cells that are part of a base, and returns an update for each key that this changes. */
-    public List<Update> releaseKeptCells() {
-        Store.UpdateResolver before = store.updateResolver();
-        return toKeyUpdates(cleanup.releaseKeptCells(), Map.of()).stream()
-                .map(update -> new Update(update.key(), null, before.entryAfter(update), false))
-                .toList();
+    /** Gives up the removed cells that are part of a base, and returns the changes of keys. */
+    public List<KeyChange<Bytes, Entry>> releaseKeptCells() {
+        cleanup.releaseKeptCells();
+        return store.takeChanges();
     }
 
     /**

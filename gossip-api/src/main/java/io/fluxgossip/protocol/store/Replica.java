@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
+import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -144,6 +145,11 @@ public final class Replica implements Store {
         return () -> StreamSupport.stream(snapshot.spliterator(), false)
                 .filter(Entry::isShown)
                 .iterator();
+    }
+
+    @Override
+    public StoreSnapshot<Bytes, Entry> snapshot() {
+        return keyIndex.entries().snapshot();
     }
 
     /** Returns the number of keys, including those with a tombstone or a dormant tombstone. */

@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,20 +35,6 @@ public interface Store {
      */
     Iterable<Entry> liveEntries();
 
-    /** Maps the last update of a key to the entry that readers see as its result. */
-    @FunctionalInterface
-    interface UpdateResolver {
-
-        /** Returns the resulting entry; null if the update has left the key without one. */
-        @Nullable
-        Entry entryAfter(Update lastUpdate);
-    }
-
-    /**
-     * Returns a resolver for the updates made so far. Call this within the node's loop; any thread may use the result
-     * later. By default an update results in its own entry; in a merging topic, in the merged entry at this moment.
-     */
-    default UpdateResolver updateResolver() {
-        return Update::entry;
-    }
+    /** Returns a snapshot of all entries, for change streams. Call this within the node's loop. */
+    StoreSnapshot<Bytes, Entry> snapshot();
 }

@@ -9,6 +9,7 @@ import java.lang.invoke.VarHandle;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
     private static final int MAX_PROBES = 64;
 
     private static final int NO_SLOT = -1;
+
+    private static final Entry[] NO_SLOTS = {};
 
     /** Marks a slot whose entry was removed. A null would end the search for keys that are stored after this slot. */
     private static final Entry REMOVED =
@@ -191,6 +194,22 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
 
     @Override
     public Iterator<Entry> iterator() {
+        return iteratorWithout(NO_SLOTS);
+    }
+
+    static Iterator<Entry> entriesOf(PageDirectory<EntryPage> pages) {
+        return StreamSupport.stream(pages.spliterator(), false)
+                .flatMap(page -> StreamSupport.stream(page.spliterator(), false))
+                .iterator();
+    }
+
+    /** Iterates over the entries, except those that a page of a snapshot has in the same slot. */
+    Iterator<Entry> iteratorWithout(EntryPage other) {
+        return iteratorWithout(other.slots);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a copy of a page has the same objects
+    private Iterator<Entry> iteratorWithout(@Nullable Entry[] skipped) {
         Iterator<Entry> overflowEntries = overflow.values().iterator();
         return new Iterator<>() {
             private int slot;
@@ -198,8 +217,10 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
 
             private @Nullable Entry findNext() {
                 while (slot < slots.length) {
-                    Entry content = read(slot++);
-                    if (content != null && isEntry(content)) {
+                    Entry content = read(slot);
+                    boolean isSkipped = slot < skipped.length && skipped[slot] == content;
+                    slot++;
+                    if (content != null && isEntry(content) && !isSkipped) {
                         return content;
                     }
                 }

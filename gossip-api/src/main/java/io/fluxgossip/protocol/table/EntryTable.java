@@ -6,8 +6,6 @@ import io.fluxgossip.protocol.message.KeyRanges;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,12 +58,7 @@ public final class EntryTable implements Iterable<Entry> {
      */
     @Override
     public Iterator<Entry> iterator() {
-        return entries(pages).iterator();
-    }
-
-    private static Stream<Entry> entries(PageDirectory<EntryPage> pages) {
-        return StreamSupport.stream(pages.spliterator(), false)
-                .flatMap(page -> StreamSupport.stream(page.spliterator(), false));
+        return EntryPage.entriesOf(pages);
     }
 
     // For the writing thread only
@@ -162,10 +155,9 @@ public final class EntryTable implements Iterable<Entry> {
      * Returns an immutable snapshot of all entries, which any thread may read at any time. Only the directory is
      * copied, so the cost grows with the number of pages and not of entries.
      */
-    public Iterable<Entry> snapshot() {
-        PageDirectory<EntryPage> sharedPages = pages.copy();
+    public TableSnapshot snapshot() {
         epoch++;
-        return () -> entries(sharedPages).iterator();
+        return new TableSnapshot(pages.copy());
     }
 
     /**

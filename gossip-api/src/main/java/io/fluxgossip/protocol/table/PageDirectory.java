@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.table;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -52,6 +53,18 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
         AtomicReferenceArray<P> slots = new AtomicReferenceArray<>(1);
         slots.set(0, firstPage);
         return new PageDirectory<>(slots);
+    }
+
+    /** Returns a directory of these pages, which are in the order of hashes and cover all of them. */
+    static <P extends Page> PageDirectory<P> of(List<P> pages) {
+        int maxDepth = pages.stream().mapToInt(Page::depth).max().orElseThrow();
+        PageDirectory<P> directory = new PageDirectory<>(new AtomicReferenceArray<P>(1 << maxDepth));
+        long hash = 0;
+        for (P page : pages) {
+            directory.put((int) hash, page);
+            hash += HASH_COUNT >>> page.depth();
+        }
+        return directory;
     }
 
     /** Returns a shallow copy. It keeps the current pages when they are replaced in this directory. */

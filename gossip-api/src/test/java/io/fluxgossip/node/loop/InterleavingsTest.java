@@ -3,24 +3,30 @@ package io.fluxgossip.node.loop;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.node.stream.ChangeFeed;
+import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
+import io.fluxgossip.protocol.context.KeyChange;
+import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jetbrains.lincheck.Lincheck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -143,21 +149,56 @@ class InterleavingsTest {
     }
 
     @Test
-    void aSubscriberThatRefreshesTheFeedGetsTheLastValueWithLittleDemand() {
+    void aTaskThatTakesTheLoopDirectlyRunsAloneAndLeavesNoneBehind() {
+        explore(() -> threeTasks((afterwards, relief) -> {
+            SerialLoop loop = new SerialLoop(afterwards, relief, 1);
+            return task -> {
+                if (!loop.tryRunDirectly(task, () -> false)) {
+                    loop.run(task);
+                }
+            };
+        }));
+    }
+
+    /** A store of one key with its log, on threads that Lincheck controls. */
+    private static final class LoggedValue {
+        final Threads threads = new Threads();
+        private final Scheduler own = Schedulers.fromExecutor(threads);
+        private final Delivery delivery = Deliveries.on(own, own);
+        private final AtomicInteger value = new AtomicInteger();
+        private final ChangeLog<String, Integer> log = new ChangeLog<>(
+                new ChangeLog.Source<String, Integer>(
+                        key -> value.get(),
+                        any -> true,
+                        () -> TrieSnapshot.<String, Integer>of(Stream.of(value.get()), any -> "k")),
+                delivery,
+                delivery::runInLoop);
+
+        private record Written(String key, Integer previous, Integer entry, int retainedBytes)
+                implements KeyChange<String, Integer> {}
+
+        /** @param bytes the size that the replaced value is said to have */
+        void increment(int bytes) {
+            delivery.runInLoop(
+                    () -> log.append(List.of(new Written("k", value.get(), value.incrementAndGet(), bytes))));
+        }
+
+        Flux<Integer> values(boolean updatesOnly) {
+            return log.subscribers().flux(subscriber -> new Values(subscriber, log, updatesOnly));
+        }
+    }
+
+    @Test
+    void subscribersThatArriveDuringAWriteGetTheLastValueWithLittleDemand() {
         explore(() -> {
-            Threads threads = new Threads();
-            Scheduler own = Schedulers.fromExecutor(threads);
-            Delivery delivery = Deliveries.on(own, own);
-            AtomicInteger value = new AtomicInteger();
-            ChangeFeed<String, Integer> feed =
-                    new ChangeFeed<>(delivery, () -> List.of("k").iterator(), key -> value.get());
+            LoggedValue store = new LoggedValue();
             AtomicInteger[] last = {new AtomicInteger(), new AtomicInteger()};
             for (AtomicInteger seen : last) {
-                threads.execute(() -> feed.<Integer>flux(Values::new).subscribe(new BaseSubscriber<Integer>() {
+                store.threads.execute(() -> store.values(false).subscribe(new BaseSubscriber<Integer>() {
                     @Override
                     protected void hookOnSubscribe(Subscription subscription) {
                         request(1);
-                        threads.execute(() -> request(1));
+                        store.threads.execute(() -> request(1));
                     }
 
                     @Override
@@ -166,20 +207,54 @@ class InterleavingsTest {
                     }
                 }));
             }
-            value.set(1);
-            feed.changed(List.of("k"), key -> key);
-            threads.join();
+            store.increment(0);
+            store.threads.join();
             check(last[0].get() == 1 && last[1].get() == 1, "both subscribers have the last value");
         });
     }
 
+    @Test
+    void aSubscriberThatArrivesWhileTheLastOneCancelsMissesNoWrite() {
+        explore(() -> {
+            LoggedValue store = new LoggedValue();
+            Disposable leaving = store.values(false).subscribe();
+            store.threads.join();
+            AtomicInteger last = new AtomicInteger();
+            store.threads.execute(leaving::dispose);
+            store.threads.execute(() -> store.values(false).subscribe(last::set));
+            store.increment(0);
+            store.threads.join();
+            check(last.get() == 1, "the new subscriber has the last value");
+        });
+    }
+
+    @Test
+    void aSubscriberThatFallsBehindWhileItReadsGetsTheLastValue() {
+        explore(() -> {
+            LoggedValue store = new LoggedValue();
+            AtomicInteger last = new AtomicInteger();
+            store.values(true).subscribe(last::set, failure -> last.set(-1));
+            for (int i = 0; i < 3; i++) {
+                store.increment(20 << 20);
+            }
+            store.threads.join();
+            check(last.get() == 3, "the subscriber has the last value, and each change has followed the one before");
+        });
+    }
+
+    /** Fails if a change does not begin with the value that was emitted last. */
     private static final class Values extends KeyedSubscription<String, Integer, Integer> {
-        Values(CoreSubscriber<? super Integer> subscriber, ChangeFeed<String, Integer> feed) {
-            super(subscriber, feed);
+        private @Nullable Integer emitted;
+
+        Values(CoreSubscriber<? super Integer> subscriber, ChangeLog<String, Integer> log, boolean updatesOnly) {
+            super(subscriber, log, updatesOnly);
+            emitted = updatesOnly ? Integer.valueOf(0) : null;
         }
 
         @Override
         public @Nullable Integer toElement(String key, @Nullable Integer before, @Nullable Integer current) {
+            check(Objects.equals(before, emitted), "a change begins with the last value");
+            emitted = current;
             return current;
         }
     }

@@ -39,7 +39,7 @@ public final class CellFuzzer implements WriterPresence {
             Bytes cellKey =
                     writer == 7 ? value : new Slot(KEY, kind == MergeKind.SET ? KEY : Bytes.EMPTY).cellKey(writer);
             Entry cell = new Entry(cellKey, input[at] < 0 ? null : value, new Version(at, new NodeId("n" + writer, 1)));
-            topic.onCellsChanged(List.of(Update.of(cell, null)), /* needsPrevious= */ true);
+            topic.onCellsChanged(List.of(Update.of(cell, null)));
         }
         topic.store().liveEntries().forEach(Entry::value);
         for (int week = 0; week < 3; week++) {

@@ -91,7 +91,7 @@ class MergedTopicTest {
 
         private void changed(Entry entry, @Nullable Entry before) {
             held.put(entry.key(), entry);
-            topic.onCellsChanged(List.of(Update.of(entry, before)), false);
+            topic.onCellsChanged(List.of(Update.of(entry, before)));
         }
 
         private void runMaintenance(List<Entry> written) {

@@ -74,7 +74,7 @@ class MergedCellSizeTest {
     void pushOfSetElementAddsAtMost64BytesToKeyAndElement() {
         MergedTopic set = topic(MergeKind.SET);
         for (int i = 0; i < 1_000; i++) {
-            set.onCellsChanged(List.of(Update.of(entry(set.add(KEY, Bytes.utf8("element " + i)), i), null)), false);
+            set.onCellsChanged(List.of(Update.of(entry(set.add(KEY, Bytes.utf8("element " + i)), i), null)));
         }
         Bytes element = Bytes.utf8("somebody@example.com");
         int size = sizeOf("subscribers", entry(set.add(KEY, element), 1_000));
@@ -89,7 +89,7 @@ class MergedCellSizeTest {
         Entry last = null;
         for (int i = 0; i < 10_000; i++) {
             Entry next = entry(counters.add(KEY, 1), i);
-            counters.onCellsChanged(List.of(Update.of(next, last)), false);
+            counters.onCellsChanged(List.of(Update.of(next, last)));
             sizes.add(sizeOf("hits", next) - sizeOf("hits"));
             last = next;
         }

@@ -3,8 +3,13 @@ package io.fluxgossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.node.loop.Deliveries;
-import io.fluxgossip.node.stream.ChangeFeed;
+import io.fluxgossip.node.loop.Delivery;
+import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.protocol.context.KeyChange;
+import io.fluxgossip.protocol.table.HashTrie;
+import io.fluxgossip.protocol.table.StoreSnapshot;
+import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,10 +21,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
@@ -27,21 +35,44 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests the change feed that subscribers share, under arbitrary interleavings of writing, reading and delivery. */
-class ChangeFeedTest {
+/** Tests the log of changes that subscribers share, under arbitrary interleavings of writing, reading and delivery. */
+class ChangeLogTest {
 
     private final SteppedScheduler timers = new SteppedScheduler();
     private final SteppedScheduler delivery = new SteppedScheduler();
     private final Map<String, Integer> store = new ConcurrentHashMap<>();
-    private final ChangeFeed<String, Integer> feed = new ChangeFeed<>(
-            Deliveries.on(timers, delivery), () -> store.keySet().iterator(), store::get);
+    private HashTrie<String, Integer> trie = HashTrie.empty();
+    private final Delivery steps = Deliveries.on(timers, delivery);
+    private final ChangeLog<String, Integer> log = logOn(steps);
+
+    /** The size that each replaced value is said to have. Large values make subscribers fall behind sooner. */
+    private int valueBytes;
+
+    private record Written(
+            String key,
+            @Nullable Integer previous,
+            @Nullable Integer entry,
+            int retainedBytes) implements KeyChange<String, Integer> {}
+
+    private ChangeLog<String, Integer> logOn(Delivery threads) {
+        Supplier<StoreSnapshot<String, Integer>> snapshots = () -> {
+            HashTrie<String, Integer> current = trie;
+            return new TrieSnapshot<>(() -> current, Function.identity());
+        };
+        return new ChangeLog<>(
+                new ChangeLog.Source<>(store::get, value -> true, snapshots), threads, threads::runInLoop);
+    }
+
+    private static Flux<Event> events(ChangeLog<String, Integer> log, boolean updatesOnly) {
+        return log.subscribers().flux(subscriber -> new Events(subscriber, log, updatesOnly));
+    }
 
     private record Event(
             String key, @Nullable Integer before, @Nullable Integer now) {}
 
     private static final class Events extends KeyedSubscription<String, Integer, Event> {
-        Events(CoreSubscriber<? super Event> subscriber, ChangeFeed<String, Integer> feed) {
-            super(subscriber, feed);
+        Events(CoreSubscriber<? super Event> subscriber, ChangeLog<String, Integer> log, boolean updatesOnly) {
+            super(subscriber, log, updatesOnly);
         }
 
         @Override
@@ -93,22 +124,31 @@ class ChangeFeedTest {
         }
 
         boolean hasNoPrivateState() {
-            return subscription != null && subscription.isSharingFeedMap();
+            return subscription != null && subscription.ownKeyCount() == 0;
         }
     }
 
     private void put(String key, @Nullable Integer value) {
-        if (value == null) {
-            store.remove(key);
-        } else {
-            store.put(key, value);
-        }
-        feed.changed(List.of(key), Function.identity());
+        put(log, key, value);
+    }
+
+    private void put(ChangeLog<String, Integer> target, String key, @Nullable Integer value) {
+        Integer previous = value == null ? store.remove(key) : store.put(key, value);
+        trie = trie.with(key, value);
+        target.append(List.of(new Written(key, previous, value, valueBytes)));
     }
 
     private View subscribe() {
+        return subscribe(/* updatesOnly= */ false);
+    }
+
+    private View subscribe(boolean updatesOnly) {
         View view = new View();
-        feed.<Event>flux(Events::new).subscribe(view);
+        if (updatesOnly) {
+            view.state.putAll(store);
+            view.caughtUp = true;
+        }
+        events(log, updatesOnly).subscribe(view);
         return view;
     }
 
@@ -124,7 +164,7 @@ class ChangeFeedTest {
         System.err.println("feeds: seeds from " + first);
         LongStream.range(first, first + 1_000).forEach(seed -> {
             try {
-                new ChangeFeedTest().run(new SplittableRandom(seed));
+                new ChangeLogTest().run(new SplittableRandom(seed));
             } catch (AssertionError failure) {
                 throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
             }
@@ -135,6 +175,7 @@ class ChangeFeedTest {
         int keys = 1 << random.nextInt(1, 8);
         int steps = random.nextInt(10, 3_000);
         int maxViews = random.nextBoolean() ? 3 : 20;
+        valueBytes = random.nextInt(4) == 0 ? 0 : 1 << random.nextInt(16, 23);
         List<View> views = new ArrayList<>();
         for (int i = 1; i < steps; i++) {
             int dice = random.nextInt(100);
@@ -145,7 +186,7 @@ class ChangeFeedTest {
             } else if (dice < 95) {
                 delivery.step();
             } else if (dice < 97 && views.size() < maxViews) {
-                views.add(subscribe());
+                views.add(subscribe(/* updatesOnly= */ random.nextInt(3) == 0));
             } else if (dice < 98 && !views.isEmpty()) {
                 views.remove(random.nextInt(views.size())).cancel();
             } else if (!views.isEmpty()) {
@@ -157,6 +198,7 @@ class ChangeFeedTest {
         for (View view : views) {
             assertThat(view.caughtUp).isTrue();
             assertThat(view.state).isEqualTo(store);
+            assertThat(view.hasNoPrivateState()).isTrue();
         }
     }
 
@@ -179,7 +221,7 @@ class ChangeFeedTest {
         View view = subscribe();
         view.request(1);
         runAll();
-        for (int i = 1; i <= 10_000; i++) {
+        for (int i = 1; i <= 50_000; i++) {
             put("k" + i % 3_000, i % 3 == 0 ? null : i);
             timers.step();
         }
@@ -238,40 +280,52 @@ class ChangeFeedTest {
         assertThat(delivery.waiting()).isZero();
     }
 
-    @Test
-    void backlogOfRepeatedWritesIsBoundedByNumberOfKeys() {
+    @ParameterizedTest
+    @CsvSource({"0, 25000", "1000000, 30"})
+    void logIsBoundedInChangesAndBytesWhileASubscriberStalls(int bytes, int maxChanges) {
+        valueBytes = bytes;
         View view = subscribe();
+        view.request(1);
+        runAll();
+        for (int i = 1; i <= 100_000; i++) {
+            put("k" + i % 10, i);
+            assertThat(log.size()).isLessThan(maxChanges);
+        }
+        assertThat(log.size()).isZero();
         view.requestUnbounded();
         runAll();
-        List<String> keys = LongStream.range(0, 10).mapToObj(key -> "k" + key).toList();
-        long before = feed.queuedKeyCount();
-        for (int i = 1; i <= 10_000; i++) {
-            int value = i;
-            keys.forEach(key -> store.put(key, value));
-            feed.changed(keys, Function.identity());
-        }
-        assertThat(feed.queuedKeyCount() - before).isEqualTo(keys.size());
-        runAll();
         assertThat(view.state).isEqualTo(store);
+        assertThat(view.order).hasSize(10);
+    }
+
+    @Test
+    void streamCompletesWithoutDemandIfAllRemainingChangesAreConflated() {
+        View view = subscribe(/* updatesOnly= */ true);
+        put("k", 1);
+        put("k", 2);
+        view.request(1);
+        runAll();
+        log.subscribers().completeStreams();
+        runAll();
+        assertThat(view.state).containsEntry("k", 2);
+        assertThat(view.isDisposed()).isTrue();
     }
 
     /** A key that is written while it is being read must be read once more. */
     @Test
     @Tag("long")
     void lastValueIsDeliveredDespiteConcurrentReadsAndWrites() {
-        ChangeFeed<String, Integer> shared = new ChangeFeed<>(
-                Deliveries.on(Schedulers.parallel(), Schedulers.boundedElastic()),
-                () -> store.keySet().iterator(),
-                store::get);
+        Delivery threads = Deliveries.on(Schedulers.parallel(), Schedulers.boundedElastic());
+        ChangeLog<String, Integer> shared = logOn(threads);
         AtomicInteger seen = new AtomicInteger();
-        Disposable reader = shared.<Event>flux(Events::new).subscribe(event -> {
+        Disposable reader = events(shared, /* updatesOnly= */ false).subscribe(event -> {
             if (event.now() != null) {
                 seen.set(event.now());
             }
         });
         for (int round = 1; round <= 100_000; round++) {
-            store.put("k", round);
-            shared.changed(List.of("k"), Function.identity());
+            int value = round;
+            threads.runInLoop(() -> put(shared, "k", value));
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (round % 10 == 0 && seen.get() != round) {
                 assertThat(System.nanoTime()).as("round %s", round).isLessThan(deadline);
@@ -282,15 +336,14 @@ class ChangeFeedTest {
     }
 
     /**
-     * The feed closes when its last subscriber cancels. A subscriber that arrives at that moment must still be served.
+     * The log is released when its last subscriber cancels. A subscriber that arrives at that moment must still be
+     * served.
      */
     @Test
     void subscriberJoiningWhileLastOneCancelsReceivesChanges() throws InterruptedException {
-        ChangeFeed<String, Integer> shared = new ChangeFeed<>(
-                Deliveries.on(Schedulers.parallel(), Schedulers.boundedElastic()),
-                () -> store.keySet().iterator(),
-                store::get);
-        Flux<Event> events = shared.<Event>flux(Events::new);
+        Delivery threads = Deliveries.on(Schedulers.parallel(), Schedulers.boundedElastic());
+        ChangeLog<String, Integer> shared = logOn(threads);
+        Flux<Event> events = events(shared, /* updatesOnly= */ false);
         for (int round = 1; round <= 5_000; round++) {
             int last = round;
             Disposable leaving = events.subscribe();
@@ -298,8 +351,7 @@ class ChangeFeedTest {
             Schedulers.parallel().schedule(leaving::dispose);
             Disposable joining =
                     events.filter(event -> Objects.equals(event.now(), last)).subscribe(event -> received.countDown());
-            store.put("k", last);
-            shared.changed(List.of("k"), Function.identity());
+            threads.runInLoop(() -> put(shared, "k", last));
             assertThat(received.await(30, TimeUnit.SECONDS))
                     .as("round %s", round)
                     .isTrue();
@@ -308,14 +360,14 @@ class ChangeFeedTest {
     }
 
     @Test
-    void feedClosesWithoutSubscribersAndReopensWithCurrentState() {
-        put("k", 1);
+    void logIsReleasedWithoutSubscribersAndTheNextOneGetsTheCurrentState() {
         View view = subscribe();
         view.requestUnbounded();
         runAll();
+        put("k", 1);
         view.cancel();
         runAll();
-        assertThat(feed.isOpen()).isFalse();
+        assertThat(log.size()).isZero();
         put("k", 2);
         View next = subscribe();
         next.requestUnbounded();

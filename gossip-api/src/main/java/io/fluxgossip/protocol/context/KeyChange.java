@@ -1,0 +1,26 @@
+package io.fluxgossip.protocol.context;
+
+import org.jspecify.annotations.Nullable;
+
+/** The change of one key of a store, with its values before and afterwards. Null stands for no value. */
+public interface KeyChange<K, V> {
+
+    K key();
+
+    @Nullable
+    V previous();
+
+    @Nullable
+    V entry();
+
+    /** Returns the size of the previous value, which this object keeps in memory; 0 if it is negligible. */
+    default int retainedBytes() {
+        return 0;
+    }
+
+    static <K, V> KeyChange<K, V> of(K key, @Nullable V previous, @Nullable V entry) {
+        record Plain<K, V>(
+                K key, @Nullable V previous, @Nullable V entry) implements KeyChange<K, V> {}
+        return new Plain<>(key, previous, entry);
+    }
+}
