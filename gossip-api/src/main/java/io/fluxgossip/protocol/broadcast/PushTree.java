@@ -55,6 +55,9 @@ final class PushTree extends Strategy {
     private final KnownNodes nodes;
     private final Tree tree;
     private final Set<NodeId> lazyPeers = new TreeSet<>();
+
+    /** When this node has last pruned each neighbour. */
+    private final Map<NodeId, Long> prunedMillis = new HashMap<>();
     /** The route of the newest update of each remote origin; missing if that update did not arrive along the tree. */
     private final Map<NodeId, Route> routes = new HashMap<>();
     /** The cached neighbours in the overlay; null if they must be computed, as after a change of the members. */
@@ -96,7 +99,7 @@ final class PushTree extends Strategy {
     void onSegmentReceived(NodeId origin, long oldWatermark, int changes, RunSource source) {
         pushOrAnnounce(origin, oldWatermark, changes, source);
         NodeId from = source.peer();
-        if (from != null && source.hops() > 0) {
+        if (from != null && source.hops() > 0 && !isJustPruned(from)) {
             if (tryToShapeTree(origin)) {
                 lazyPeers.remove(from);
             }
@@ -150,8 +153,7 @@ final class PushTree extends Strategy {
                 tryToShapeTree(origin) && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
         Digest held = Digest.of(origin, topic.replica().knownUpTo(origin));
         if (isWorthwhile && areBothConnected && graft(announcer, held)) {
-            lazyPeers.add(route.from());
-            targets.prune(route.from(), topic);
+            prune(route.from());
             routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
         }
     }
@@ -167,9 +169,23 @@ final class PushTree extends Strategy {
                         .map(Run::origin)
                         .anyMatch(origin -> tryToShapeTree(origin) && arrivedFromOtherPeer(origin, from.peer()));
         if (isRedundant) {
-            lazyPeers.add(from.peer());
-            targets.prune(from.peer(), topic);
+            prune(from.peer());
         }
+    }
+
+    private void prune(NodeId peer) {
+        lazyPeers.add(peer);
+        prunedMillis.put(peer, context.nowMillis());
+        targets.prune(peer, topic);
+    }
+
+    /**
+     * Whether a push of a peer may have been sent before the peer received a prune. It then shows no route: pruning the
+     * connection that it has overtaken as well would cut this node off the tree.
+     */
+    private boolean isJustPruned(NodeId peer) {
+        Long millis = lazyPeers.contains(peer) ? prunedMillis.get(peer) : null;
+        return millis != null && context.nowMillis() - millis <= topic.missingUpdates().maxPushDelayMillis();
     }
 
     /** Whether the newest update of an origin has just arrived, and from another peer than {@code from}. */
@@ -276,7 +292,7 @@ final class PushTree extends Strategy {
     @Override
     void onMembersChanged() {
         neighbours = null;
-        lazyPeers.removeIf(peer -> !peers.contains(peer));
+        lazyPeers.removeIf(peer -> !peers.contains(peer)); prunedMillis.keySet().retainAll(lazyPeers);
     }
 
     private List<NodeId> neighbours() {
