@@ -108,7 +108,8 @@ final class MemberGossip {
         boolean isRefutable =
                 named != null && (row == null || named.memberState().state() != MemberStatus.ALIVE);
         if (named != null && isRefutable && !(named.isPrivate() && named.isPresent())) {
-            batch.put(named.memberState());
+            named.setPrivate(false); // from now on only a refutation ends the accusation
+batch.put(named.memberState());
         }
         updates.addRecentChanges(batch, self);
         if (mayTablesDiffer) {
