@@ -36,6 +36,9 @@ class MembershipStormTest {
 
     private static final int SEEDS = 2_000;
 
+    /** Time after which the simulated transport closes a connection that has vanished. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(30);
+
     private static final Duration INTERVAL = Duration.ofMillis(300);
 
     /** Limit on the mean messages per node and second. One exchange and its answer per interval make 7. */
@@ -55,6 +58,11 @@ class MembershipStormTest {
         /** The accusations that their accuser has sent to another node. */
         private final Set<MemberState> published = new HashSet<>();
 
+        private final boolean isBehindNat;
+
+        /** The time until the last pause has ended, and the connections that a NAT has dropped during it are closed. */
+        private Duration faultsLeft = Duration.ZERO;
+
         private int started;
         private long messages;
         private double nodeSeconds;
@@ -70,7 +78,8 @@ class MembershipStormTest {
             simulation.tune(config -> config.withMaxLinks(maxLinks));
             simulation.network().latency(Duration.ofMillis(1), Duration.ofMillis(random.nextInt(1, 80)));
             simulation.network().loss(random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0);
-            simulation.forgetIdleConnections(Duration.ofSeconds(seed % 5 == 0 ? 8 : 0));
+            isBehindNat = seed % 5 == 0;
+            simulation.forgetIdleConnections(Duration.ofSeconds(isBehindNat ? 8 : 0));
         }
 
         void run() {
@@ -87,7 +96,7 @@ class MembershipStormTest {
             boolean one = false;
             for (int i = 0; i < 90 && !one; i++) {
                 advance(Duration.ofSeconds(1));
-                one = isOneMembership();
+                one = faultsLeft.isNegative() && isOneMembership();
             }
             if (!one) {
                 throw new AssertionError("not one membership after 90 seconds of quiet:\n" + tables());
@@ -104,6 +113,7 @@ class MembershipStormTest {
         private void advance(Duration duration) {
             nodeSeconds += simulation.living().size() * duration.toMillis() / 1_000.0;
             simulation.advance(duration);
+            faultsLeft = faultsLeft.minus(duration);
         }
 
         private void act(int dice) {
@@ -124,7 +134,10 @@ class MembershipStormTest {
                     simulation.start(one.id().name(), topic);
                 }
             } else if (dice < 75) {
-                simulation.pause(one.id().name(), Duration.ofMillis(random.nextInt(12_000)));
+                Duration pause = Duration.ofMillis(random.nextInt(12_000));
+                simulation.pause(one.id().name(), pause);
+                Duration lasting = isBehindNat ? pause.plus(KEEP_ALIVE) : pause;
+                faultsLeft = lasting.compareTo(faultsLeft) > 0 ? lasting : faultsLeft;
             } else if (dice < 88) {
                 simulation.partition(List.of(simulation.names().stream()
                         .filter(name -> random.nextBoolean())
