@@ -185,7 +185,8 @@ final class PushTree extends Strategy {
      */
     private boolean isJustPruned(NodeId peer) {
         Long millis = lazyPeers.contains(peer) ? prunedMillis.get(peer) : null;
-        return millis != null && context.nowMillis() - millis <= topic.missingUpdates().maxPushDelayMillis();
+        return millis != null
+                && context.nowMillis() - millis <= topic.missingUpdates().maxPushDelayMillis();
     }
 
     /** Whether the newest update of an origin has just arrived, and from another peer than {@code from}. */
@@ -292,7 +293,8 @@ final class PushTree extends Strategy {
     @Override
     void onMembersChanged() {
         neighbours = null;
-        lazyPeers.removeIf(peer -> !peers.contains(peer)); prunedMillis.keySet().retainAll(lazyPeers);
+        lazyPeers.removeIf(peer -> !peers.contains(peer));
+        prunedMillis.keySet().retainAll(lazyPeers);
     }
 
     private List<NodeId> neighbours() {

@@ -109,7 +109,7 @@ final class MemberGossip {
                 named != null && (row == null || named.memberState().state() != MemberStatus.ALIVE);
         if (named != null && isRefutable && !(named.isPrivate() && named.isPresent())) {
             named.setPrivate(false); // from now on only a refutation ends the accusation
-batch.put(named.memberState());
+            batch.put(named.memberState());
         }
         updates.addRecentChanges(batch, self);
         if (mayTablesDiffer) {

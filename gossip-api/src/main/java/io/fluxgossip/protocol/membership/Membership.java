@@ -209,15 +209,15 @@ public final class Membership {
      */
     public boolean onHello(MemberState peerState) {
         boolean isUnexpected = gossip.onHello(peerState);
- recordMessage();
- return isUnexpected;
- }
+        recordMessage();
+        return isUnexpected;
+    }
 
- private void recordMessage() {
- if (health.onMessage()) {
- rounds.onIsolationEnded();
- }
- }
+    private void recordMessage() {
+        if (health.onMessage()) {
+            rounds.onIsolationEnded();
+        }
+    }
 
     /** Sets how long the address of a member must refuse connections before the member has failed. */
     public void setRefusalTimeout(Duration time) {

@@ -48,10 +48,10 @@ final class Suspicions {
                     row.memberState().as(isSuspected ? MemberStatus.FAILED : MemberStatus.SUSPECTED, context.self()));
             row.setPrivate(isPrivate);
         } else if (!row.isPrivate()) {
- changes.confirmSuspicion(row, row.memberState().as(MemberStatus.SUSPECTED, context.self()));
- } else if (isReceiving) {
- changes.publish(row);
- }
+            changes.confirmSuspicion(row, row.memberState().as(MemberStatus.SUSPECTED, context.self()));
+        } else if (isReceiving) {
+            changes.publish(row);
+        }
     }
 
     /** Ends a private suspicion of a member that has sent a message, or has answered a helper. */
@@ -68,7 +68,9 @@ final class Suspicions {
     /** Suspects all members privately, once this node is isolated and one of them has not answered its probe. */
     void suspectAllIfAnyIsSuspected() {
         if (table.all().stream().anyMatch(row -> row.isPresent() && row.isPrivate())) {
-            table.presentIds().stream().filter(member -> !table.isSuspected(member)).forEach(member -> suspectOrFail(member, /* isFinal= */ false, /* isReceiving= */ false));
+            table.presentIds().stream()
+                    .filter(member -> !table.isSuspected(member))
+                    .forEach(member -> suspectOrFail(member, /* isFinal= */ false, /* isReceiving= */ false));
         }
     }
 

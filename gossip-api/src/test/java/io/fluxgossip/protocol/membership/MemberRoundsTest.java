@@ -64,7 +64,7 @@ class MemberRoundsTest {
         large.receive("m1", MembershipFixture.alive("m0").as(MemberStatus.FAILED, MembershipFixture.SELF));
         large.contacted.clear();
         large.advance(100 * MINUTE);
- assertThat(large.contacted).filteredOn("m0"::equals).hasSizeBetween(15, 60);
+        assertThat(large.contacted).filteredOn("m0"::equals).hasSizeBetween(15, 60);
     }
 
     @Test

@@ -191,7 +191,8 @@ class ProbingTest {
     @Test
     void memberAlreadySuspectedByOthersFailsEarlier() {
         node.silence("a");
- node.receive("b", MembershipFixture.suspected("a", "b"), MembershipFixture.suspected("a", "c")); node.advance(1_000);
+        node.receive("b", MembershipFixture.suspected("a", "b"), MembershipFixture.suspected("a", "c"));
+        node.advance(1_000);
         ask("a");
         node.advance((TRIES + 1) * TIMEOUT + LAST_PROBE + 2 * TIMEOUT);
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.FAILED);
@@ -249,8 +250,8 @@ class ProbingTest {
     @Test
     void requestersGetOneIndirectAckWhenTheTargetAnswers() {
         node.silence("a");
- receiveProbeRequest("b", "a");
- receiveProbeRequest("c", "a");
+        receiveProbeRequest("b", "a");
+        receiveProbeRequest("c", "a");
         assertThat(node.sent)
                 .containsOnly(new MembershipFixture.Sent("a", new Message.PingReq(MembershipFixture.id("a"))));
         node.sent.clear();
@@ -271,7 +272,7 @@ class ProbingTest {
 
     @Test
     void probeRequestIsDroppedWhenTheTargetDisconnects() {
- node.silence("a");
+        node.silence("a");
         receiveProbeRequest("b", "a");
         node.input(() -> node.membership.onLinkRemoved(MembershipFixture.id("a")));
         node.sent.clear();
@@ -289,7 +290,7 @@ class ProbingTest {
         large.input(() -> large.membership.onHello(MembershipFixture.alive("last")));
         for (int i = 0; i < 1_024; i++) {
             NodeId one = MembershipFixture.id("m" + i);
- large.silence(one.name());
+            large.silence(one.name());
             large.input(() -> large.membership.onPingReq(MembershipFixture.id("x"), one));
         }
         assertThat(large.sent).hasSize(1_024);
