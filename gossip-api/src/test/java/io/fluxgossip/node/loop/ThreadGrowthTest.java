@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,23 +87,21 @@ class ThreadGrowthTest {
     @Test
     @Timeout(60)
     void tasksThatComputeGetFurtherThreadsOnlyIfTheyDoNotEnd() throws InterruptedException {
-        Semaphore computing = new Semaphore(0);
+        AtomicInteger computing = new AtomicInteger();
         Thread.onSpinWait(); // Linked here, since a task that waits for the class loader would count as blocked.
         IntStream.range(0, BLOCKING)
                 .forEach(task -> threads.execute(() -> {
-                    computing.release();
+                    computing.incrementAndGet(); // Waking the test would be native code.
                     while (!hasEnded) {
                         Thread.onSpinWait();
                     }
                 }));
 
-        int started = 0;
         for (int check = 0; check < 200; check++) {
             Runnable next = checks.take();
             // A thread that is still starting the next one is in native code, and would count as blocked.
-            while (started < Math.max(PROCESSORS, threadCount.get())) {
-                computing.acquire();
-                started++;
+            while (computing.get() < Math.max(PROCESSORS, threadCount.get())) {
+                LockSupport.parkNanos(100_000);
             }
             next.run();
             assertThat(threadCount).hasValueLessThanOrEqualTo(check < MAX_CHECKS ? PROCESSORS : PROCESSORS + 8);
