@@ -214,4 +214,26 @@ class ChangingMembersTest {
             assertThat(allAreAlive()).isTrue();
         }
     }
+
+    @Test
+    void nodeThatWasCutOffGetsBackAMemberToWhichItCannotConnect() {
+        start(5);
+        cluster.partition("n1");
+        cluster.advance(Duration.ofSeconds(60));
+        cluster.heal();
+        cluster.cut(List.of("n1"), List.of("n2"));
+        cluster.advance(Duration.ofSeconds(60));
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.currentMembers()).hasSize(4));
+    }
+
+    @Test
+    void newNodeAndAMemberThatCannotConnectFindEachOtherThroughTheOthers() {
+        start(3);
+        cluster.add("new", spec -> spec.seeds(Seeds.fixed("n1:1")));
+        cluster.cut(List.of("new"), List.of("n2"));
+        cluster.advance(Duration.ofSeconds(20));
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.currentMembers()).hasSize(3));
+    }
 }

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * While the fingerprints of two nodes differ, their messages also carry slices of the whole table, so no change
  * is lost.
  *
- * <p>A report alone never makes a node a member, since an old report could bring back a node that is gone. The
- * reported node becomes <i>pending</i> and is dialled, and its state is applied when a message of its own
- * arrives. A wrong claim about this node is refuted with a higher incarnation.
+ * <p>A report alone never makes a node a member, since an old report could bring back a node that is gone. The reported
+ * node becomes <i>pending</i> and is dialled, and its state is applied when a message of its own arrives, or another
+ * member has just reached it. A wrong claim about this node is refuted with a higher incarnation.
  *
  * <p>When a partition heals, each side holds the other for failed. These accusations are ignored, since all nodes would
  * probe all accused members. Instead, a node contacts the failed members that a returning peer reports as alive.
@@ -58,7 +59,7 @@ final class MemberGossip {
     private final KnownNodes nodes;
     private final Absences absences;
 
-    /** Reports that an absent member is back, which could not be verified because dialling it has failed. */
+    /** The reported states that could not be verified, because dialling their nodes has failed. */
     private final Map<NodeId, MemberState> awaitingIndirectAck = new RecentMap<>(MAX_STRANGERS);
 
     /** The peer that has last reported each pending node. */
@@ -237,6 +238,9 @@ final class MemberGossip {
                 // The member is on the peer's side of a partition that has healed. It refutes its failure when it is
                 // sent it.
                 messenger.connectOrContact(claim.member());
+            } else if (row != null && row.isPrivate()) {
+                // The member does not know the accusation, and cannot be sent it if the two cannot connect.
+                messenger.send(peer, new Message.PingReq(claim.member()));
             }
         } else if (row != null) {
             changes.confirmSuspicion(row, claim);
@@ -363,30 +367,34 @@ final class MemberGossip {
     }
 
     /**
-     * Removes a pending node that could not be dialled. If it was a member before, keeps its reported state until
-     * another member reaches it, and returns true: the caller then requests an indirect probe. Otherwise the reporter
-     * is asked to check it: a node that has crashed during its join may be known to no member that probes it.
+     * Removes a pending node that could not be dialled, and keeps its reported state until another member reaches it.
+     * Returns true if it was a member before: the caller then requests an indirect probe. Otherwise the reporter is
+     * asked to check it, which also finds a node that has crashed during its join and is known to few members.
      */
     boolean awaitIndirectAck(NodeId peer) {
         MemberState reported = nodes.pending().remove(peer);
         NodeId reporter = reporters.remove(peer);
-        if (reported == null || table.get(peer) == null) {
-            if (reported != null && reporter != null) {
-                messenger.send(reporter, new Message.PingReq(peer));
-            }
+        if (reported == null) {
             return false;
         }
-        awaitingIndirectAck.put(peer, reported);
-        return true;
+        boolean wasMember = table.get(peer) != null;
+        if (wasMember || (!reported.isObserver() && context.config().admits(peer))) {
+            awaitingIndirectAck.put(peer, reported);
+        }
+        if (!wasMember && reporter != null) {
+            messenger.send(reporter, new Message.PingReq(peer));
+        }
+        return wasMember;
     }
 
     /**
-     * Applies the state that {@link #awaitIndirectAck} has kept, if any, since another member has reached the node.
+     * Another member has reached a node: applies what {@link #awaitIndirectAck} has kept, or ends a private accusation.
      */
     void onIndirectAck(NodeId member) {
         MemberState reported = awaitingIndirectAck.remove(member);
         if (reported != null) {
             accept(reported);
         }
+        Optional.ofNullable(table.get(member)).ifPresent(changes::withdrawPrivateAccusation);
     }
 }
