@@ -232,7 +232,7 @@ final class ConvergedStorm {
         endTopic(node);
         nodes.remove(node.name);
         wire.kill(node.name);
-        wire.unblock(node.name); // a new node becomes a member of another one only by connecting to it once
+        wire.unblock(node.name); // a new node of a baseline becomes a member of another only by connecting to it
         node.topicNode.stop();
         time.advanceTimeBy(ofMillis(100 + random.nextInt(3_000)));
         start(node.name, node.usesTopic);
@@ -286,13 +286,23 @@ final class ConvergedStorm {
         return time.now(TimeUnit.MILLISECONDS);
     }
 
-    /** Whether a write is an owned value that this node may have hidden or dropped since that time. */
-    private static boolean mayHaveLostOwner(Node node, Write write, long sinceMillis) {
+    /** Whether this node may have hidden or dropped an owned value since that time, or a newer one of its key. */
+    private boolean mayHaveLostOwner(Node node, Write write, long sinceMillis) {
         return write.key().startsWith(TopicNode.OWNED)
-                && write.writer() != node
-                && !node.topicNode
-                        .membersSince(sinceMillis)
-                        .contains(write.writer().topicNode.id());
+                && Stream.of(write, newest.getOrDefault(write.key(), write))
+                        .anyMatch(one -> one.writer() != node
+                                && !node.topicNode
+                                        .membersSince(sinceMillis)
+                                        .contains(one.writer().topicNode.id()));
+    }
+
+    /** A full member drops owned values "and fetches them again, unless the owner has closed the topic". */
+    private boolean hasEndedWithItsTopic(Write write) {
+        return isTight
+                && write.key().startsWith(TopicNode.OWNED)
+                && write.writer().openedAt > write.tick()
+                && (write.writer().openedAt > tick
+                        || !shows(write.writer().topicNode.values(), write));
     }
 
     /** Whether these values contain a write or a newer one of its key. */
@@ -332,6 +342,7 @@ final class ConvergedStorm {
                 for (Node node : open()) {
                     if (names.contains(node.name)
                             && node.openedAt < askedTick
+                            && !hasEndedWithItsTopic(write)
                             && !lackedBy(node, List.of(write), askedMillis).isEmpty()) {
                         fail(node.name + " has confirmed " + write + " and does not show it");
                     }

@@ -294,7 +294,7 @@ final class StateProof {
             List<HashedWrite> missing = isMemberTarget
                     ? KeyComparison.writesMissingAtPeer(replica, page, findings)
                     : findings.writes().stream()
-                            .filter(write -> !topic.holds(write))
+                            .filter(write -> !hasArrived(write))
                             .toList();
             missing.forEach(write -> missingWrites.putIfAbsent(write.keyHash(), write));
             comparedUpTo = Math.min(KeyRanges.POSITIONS, Math.max(comparedUpTo, findings.comparedUpTo()));
@@ -333,7 +333,7 @@ final class StateProof {
     void removeArrived() {
         if (!isMemberTarget) {
             Iterator<HashedWrite> writes = missingWrites.values().iterator();
-            while (writes.hasNext() && topic.holds(writes.next())) {
+            while (writes.hasNext() && hasArrived(writes.next())) {
                 writes.remove();
             }
             missingWatermarks.entrySet().removeIf(missing -> replica.watermark(missing.getKey()) >= missing.getValue());
@@ -349,7 +349,12 @@ final class StateProof {
      * Removes all writes that have arrived, and returns those still missing. Call it only if this node is the target.
      */
     Collection<HashedWrite> writesMissingHere() {
-        missingWrites.values().removeIf(topic::holds);
+        missingWrites.values().removeIf(this::hasArrived);
         return missingWrites.values();
+    }
+
+    /** A value that was dropped here would stay hidden while its owner is absent, so it is not waited for. */
+    private boolean hasArrived(HashedWrite write) {
+        return topic.holds(write) || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, write.version(), false));
     }
 }
