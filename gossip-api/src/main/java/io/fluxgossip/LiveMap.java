@@ -24,7 +24,8 @@ public interface LiveMap<K, V> extends Disposable {
     /**
      * Returns the value of a key; null if there is none.
      *
-     * @throws IllegalStateException if this map is disposed, or if the view has failed; that error is the cause
+     * @throws IllegalStateException if this map is disposed, or while the view fails; that error is the cause. The map
+     *     subscribes again after 100 ms, doubling up to 10 s
      */
     @Nullable
     V get(K key);

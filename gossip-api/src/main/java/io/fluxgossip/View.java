@@ -34,7 +34,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Functions must depend on their arguments only. Those of all views of a node run one after the other, on its
  * threads for subscribers, so one that blocks delays the other views. If one throws, the streams of that view and of
- * the views derived from it fail with a {@link ViewException}. Subscribing again starts afresh.
+ * the views derived from it fail with a {@link ViewException}. The log names the row. Subscribing again starts afresh.
  *
  * @since 0.1.0
  */

@@ -13,6 +13,7 @@ import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -291,6 +292,49 @@ class ViewsPerUserTest {
         assertThatThrownBy(() -> numbers.get("b")).hasCauseInstanceOf(ViewException.class);
         assertThatThrownBy(numbers::rows).hasCauseInstanceOf(ViewException.class);
         assertThat(texts.get("a")).isEqualTo("no number");
+    }
+
+    @Test
+    void aLiveMapThrowsOnlyUntilItsViewWorksAgain() {
+        AtomicInteger calls = new AtomicInteger();
+        LiveMap<String, Integer> numbers = await(orders.view()
+                .<Integer>mapValues((id, text) -> {
+                    calls.incrementAndGet();
+                    return Integer.valueOf(text);
+                })
+                .keep());
+        orders.put("a", "no number").block();
+        cluster.advance(ofSeconds(60));
+        assertThat(calls.get()).isBetween(8, 14);
+        assertThatThrownBy(numbers::rows).hasCauseInstanceOf(ViewException.class);
+        orders.remove("a").then(orders.put("b", "2")).block();
+        cluster.advance(ofSeconds(10));
+        assertThat(numbers.rows()).isEqualTo(Map.of("b", 2));
+        assertThat(numbers.get("b")).isEqualTo(2);
+    }
+
+    @Test
+    void aJoinOfOneGroupCostsThatGroupAndFollowsItsPartners() {
+        Topic<String, String> names = open("names", Codec.utf8());
+        View<String, String> partners = names.view();
+        partners.states().subscribe();
+        orders.putAll(Flux.range(0, 500).map(i -> Map.entry("m" + i, "o" + i))).block();
+        ViewIndex<String, String, String> inboxes = orders.view().indexBy((id, sender) -> sender);
+        inboxes.get("nobody").states().subscribe();
+        Map<String, String> joined = new HashMap<>();
+        IntConsumer openInbox = i -> inboxes.get("o" + i)
+                .join(partners, (id, sender) -> sender, (sender, name) -> name)
+                .states()
+                .subscribe(joined::putAll);
+        fill(names, 500);
+        settle();
+        long amongFew = bytesPerCall(openInbox);
+        fill(names, 20_000);
+        settle();
+        assertThat(bytesPerCall(openInbox)).isLessThan(2 * amongFew);
+        names.put("o7", "renamed").block();
+        settle();
+        assertThat(joined).hasSize(500).containsEntry("m7", "renamed");
     }
 
     @Test

@@ -26,9 +26,14 @@ public final class ThrottledLog {
     }
 
     public void write(String line) {
+        write(line, log);
+    }
+
+    /** Writes a line in another way, for example with a stack trace. */
+    public void write(String line, Consumer<String> to) {
         if (tokens.take(clockMillis.getAsLong())) {
             long dropped = suppressedLines.getAndSet(0);
-            log.accept(dropped == 0 ? line : line + " (and " + dropped + " more)");
+            to.accept(dropped == 0 ? line : line + " (and " + dropped + " more)");
         } else {
             suppressedLines.incrementAndGet();
         }

@@ -55,14 +55,22 @@ final class Join<K, V, J, W, R> implements Query.Operator<Rows<K, R>> {
     @Override
     public Rows<K, R> update(Query.Inputs inputs) {
         Set<K> affectedKeys = new LinkedHashSet<>();
+        right.advance(
+                inputs,
+                leftKeysByRightKey.keySet(),
+                key -> affectedKeys.addAll(leftKeysByRightKey.getOrDefault(key, Set.of())));
         left.advance(inputs, (key, before, after) -> {
             updateIndex(key, after == null ? null : foreignKey.apply(key, after));
             affectedKeys.add(key);
         });
-        right.advance(
-                inputs, (key, before, after) -> affectedKeys.addAll(leftKeysByRightKey.getOrDefault(key, Set.of())));
+
         affectedKeys.forEach(key -> left.runForRow(key, () -> result = result.withIfChanged(key, joinRow(key))));
         return result;
+    }
+
+    @Override
+    public boolean looksUpLastInput() {
+        return true;
     }
 
     /** Records the right key that a left row refers to; null if it refers to none or has been removed. */

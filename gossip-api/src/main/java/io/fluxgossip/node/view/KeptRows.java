@@ -1,7 +1,9 @@
 package io.fluxgossip.node.view;
 
 import io.fluxgossip.LiveMap;
+import io.fluxgossip.model.ViewException;
 import io.fluxgossip.node.stream.Rows;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.retry.Retry;
 
 /**
  * The implementation of {@link LiveMap}: one subscriber of a view. It copies the changed rows into a hash table, which
@@ -19,6 +23,10 @@ import reactor.core.publisher.MonoSink;
  * the table has caught up.
  */
 final class KeptRows<K, V> implements LiveMap<K, V> {
+
+    // The pauses before a view that has failed is subscribed to again
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
     private final Map<K, V> table = new ConcurrentHashMap<>();
     private final Disposable.Swap subscription = Disposables.swap();
@@ -32,8 +40,8 @@ final class KeptRows<K, V> implements LiveMap<K, V> {
     private KeptRows() {}
 
     /** Emits a map when it has its first rows. The map is disposed if the subscriber cancels before it receives it. */
-    static <K, V> Mono<LiveMap<K, V>> of(Flux<Rows<K, V>> states) {
-        return Mono.<LiveMap<K, V>>create(sink -> new KeptRows<K, V>().follow(states, sink))
+    static <K, V> Mono<LiveMap<K, V>> of(Flux<Rows<K, V>> states, Scheduler timers) {
+        return Mono.<LiveMap<K, V>>create(sink -> new KeptRows<K, V>().follow(states, timers, sink))
                 .doOnDiscard(Disposable.class, discarded -> {
                     if (discarded instanceof KeptRows<?, ?>) {
                         discarded.dispose();
@@ -41,13 +49,21 @@ final class KeptRows<K, V> implements LiveMap<K, V> {
                 });
     }
 
-    private void follow(Flux<Rows<K, V>> states, MonoSink<LiveMap<K, V>> sink) {
+    private void follow(Flux<Rows<K, V>> states, Scheduler timers, MonoSink<LiveMap<K, V>> sink) {
         sink.onCancel(() -> {
             if (!isEmitted) {
                 dispose();
             }
         });
-        subscription.update(states.switchIfEmpty(Mono.error(
+        Retry afterFailure = Retry.backoff(Long.MAX_VALUE, FIRST_PAUSE)
+                .maxBackoff(LONGEST_PAUSE)
+                .jitter(0)
+                .transientErrors(true)
+                .scheduler(timers)
+                .filter(cause -> isEmitted && cause instanceof ViewException)
+                .doBeforeRetry(retry -> fail(retry.failure(), sink));
+        subscription.update(states.retryWhen(afterFailure)
+                .switchIfEmpty(Mono.error(
                         () -> new IllegalStateException("a topic was closed before its view had rows (View.keep)")))
                 .doOnNext(this::update)
                 .subscribe(updated -> emitOnce(sink), cause -> fail(cause, sink)));
@@ -57,6 +73,7 @@ final class KeptRows<K, V> implements LiveMap<K, V> {
         Rows<K, V> earlier = rows;
         isTableCurrent = false;
         rows = newest;
+        failure = null;
         newest.forEachChangeSince(earlier, (key, before, after) -> table.compute(key, (same, old) -> after));
         isTableCurrent = true;
     }

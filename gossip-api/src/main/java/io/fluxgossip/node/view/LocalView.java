@@ -275,7 +275,7 @@ public final class LocalView<K, V> implements View<K, V> {
 
     @Override
     public Mono<LiveMap<K, V>> keep() {
-        return KeptRows.of(rows());
+        return KeptRows.of(rows(), engine.timers());
     }
 
     @Override

@@ -64,6 +64,11 @@ sealed interface Query<T> {
 
         /** Returns the result for the present inputs; the same object as before if it is known not to have changed. */
         T update(Inputs inputs);
+
+        /** Whether only single rows of the last input are read, so that it need not be scanned. */
+        default boolean looksUpLastInput() {
+            return false;
+        }
     }
 
     /** The present results of an operator's inputs. */

@@ -1,8 +1,11 @@
 package io.fluxgossip.node.view;
 
 import io.fluxgossip.View;
+import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.model.ViewException;
 import io.fluxgossip.node.stream.Rows;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * only the rows that have changed since it last ran.
  */
 final class RowChanges<K, V> {
+
+    /** Looking up this many keys costs about as much as finding one changed row. */
+    private static final int FEW_KEYS = 16;
 
     private final String operatorName;
     private final int inputIndex;
@@ -27,6 +33,29 @@ final class RowChanges<K, V> {
         rows = inputs.rowsAt(inputIndex);
         rows.forEachChangeSince(
                 earlier, (key, before, after) -> runForRow(key, () -> onChange.accept(key, before, after)));
+    }
+
+    /**
+     * Moves on to the input's present result, and reports those of some keys whose rows differ from the previous
+     * result. It looks the keys up if that is cheaper than comparing the results.
+     */
+    void advance(Query.Inputs inputs, Set<K> keys, Consumer<K> onChange) {
+        Rows<K, V> earlier = rows;
+        Rows<K, V> newest = inputs.rowsAt(inputIndex);
+        if (keys.size() > Math.max(FEW_KEYS, Math.abs(newest.size() - earlier.size()))) {
+            advance(inputs, (key, before, after) -> {
+                if (keys.contains(key)) {
+                    onChange.accept(key);
+                }
+            });
+        } else if (newest != earlier) {
+            rows = newest;
+            keys.forEach(key -> runForRow(key, () -> {
+                if (!SameContent.test(earlier.get(key), newest.get(key))) {
+                    onChange.accept(key);
+                }
+            }));
+        }
     }
 
     /**

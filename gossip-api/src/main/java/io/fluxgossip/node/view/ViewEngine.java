@@ -1,8 +1,11 @@
 package io.fluxgossip.node.view;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.protocol.context.RecentMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +28,9 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Signal;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Computes the views of one node incrementally. Each {@link Query} that is in use has one <i>stage</i>, which
@@ -49,6 +55,9 @@ import reactor.core.publisher.Signal;
  * replace each other, and nothing is queued.
  */
 public final class ViewEngine {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+    private static final int MAX_LOGGED_FAILURES = 256;
 
     /** Number of rows that new stages scan in one round. */
     private static final int ROWS_PER_ROUND = 1_024;
@@ -79,11 +88,20 @@ public final class ViewEngine {
     /** The waiting subscribers that may be able to start at the end of this round. */
     private final Queue<ViewSubscriber<?>> startable = new ArrayDeque<>();
 
+    /** The failures that were logged, by the identity of their query, until that has a result again. */
+    private final Map<Object, String> loggedFailures = new RecentMap<>(MAX_LOGGED_FAILURES);
+
+    private final ThrottledLog log;
     private long stageCount;
 
     public ViewEngine(Loop loop) {
         this.loop = loop;
+        this.log = new ThrottledLog(loop::now, LOG::warn);
         this.roundTask = loop.delivery().task(this::runRound);
+    }
+
+    Scheduler timers() {
+        return loop.timers();
     }
 
     /** Emits the results of a query; see {@link ResultEmitter#flux} for the parameters. */
@@ -329,8 +347,17 @@ public final class ViewEngine {
             try {
                 compute();
             } catch (Throwable fault) {
-                end(fault);
+                fail(fault);
             }
+        }
+
+        /** Ends the stage because its own operator has thrown. The log has that once, however often it is retried. */
+        final void fail(Throwable fault) {
+            String reason = String.valueOf(fault.getMessage());
+            if (!reason.equals(loggedFailures.put(identity, reason))) {
+                log.write(reason, line -> LOG.warn(loop.id().name() + ": a view has failed: " + line, fault));
+            }
+            end(fault);
         }
 
         /** Sets the result. If it is another object, passes it on, and makes the stages due that it affects. */
@@ -341,6 +368,7 @@ public final class ViewEngine {
                 subscribers.forEach(subscriber -> subscriber.onResult(newest));
                 due.addAll(dependents);
                 if (before == null) {
+                    loggedFailures.remove(identity);
                     selections.values().forEach(due::addAll);
                 } else if (!selections.isEmpty()) {
                     selectChanged((Rows<?, ?>) before, (Rows<?, ?>) newest);
@@ -489,8 +517,7 @@ public final class ViewEngine {
 
     /**
      * A stage that runs an operator when one of its inputs has changed. During the scan, the operator sees a growing
-     * part of the present inputs, so it catches up with changes as it does later. The last input grows first: a join
-     * has all partners before it sees the first row.
+     * part of the present inputs, so it catches up with changes as it does later. The last input grows first.
      */
     private final class DerivedStage<T> extends Stage<T> implements Query.Inputs {
 
@@ -505,6 +532,7 @@ public final class ViewEngine {
         DerivedStage(Query.Derived<T> query, List<Stage<?>> inputs) {
             super(query, inputs);
             this.operator = query.operatorFactory().get();
+            this.scannedInputs = operator.looksUpLastInput() ? 1 : 0;
             inputs.forEach(input -> input.dependents.add(this));
         }
 
@@ -515,8 +543,10 @@ public final class ViewEngine {
             } else if (scannedInputs >= inputs.size()) {
                 publishDerived(operator.update(this));
             } else if (scanSize < 0) {
-                scanSize =
-                        inputs.stream().mapToLong(input -> rowsOf(input).size()).sum();
+                scanSize = inputs.stream()
+                        .limit(inputs.size() - (long) scannedInputs)
+                        .mapToLong(input -> rowsOf(input).size())
+                        .sum();
                 scanning.add(this);
             }
         }
@@ -535,7 +565,7 @@ public final class ViewEngine {
                     operator.update(this);
                 } catch (Throwable fault) {
                     scanning.remove(this);
-                    end(fault);
+                    fail(fault);
                 }
             }
             return Math.min(rows, ROWS_PER_ROUND);
