@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The state of a node in its cluster, with the reasons for it.
  *
- * @param reasons explanations for people; empty if the node is {@link State#UP} and has members
+ * @param reasons explanations for people; empty if the node is {@link State#UP} and has members, unless a singleton or
+ *     shards have not run for a minute
  * @param since start of this state, by the clock of the node
  */
 public record Health(State state, List<String> reasons, Instant since) {

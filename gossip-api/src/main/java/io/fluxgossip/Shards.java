@@ -11,17 +11,19 @@ import reactor.core.publisher.Mono;
  * <pre>{@code
  * node.shards("feeds")
  *         .run(feeds.view(), (id, feed, stop) -> quotes.putAll(connect(feed).takeUntilOther(stop)))
+ *         .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, ofSeconds(10)))
  *         .subscribe();
  * }</pre>
  *
  * <p>All instances run the same lines, and subscribing makes an instance a <i>candidate</i>. The work of a row runs on
  * one instance at a time, unless a running instance is taken for failed. Before it moves, {@code stop} completes, and
- * the next instance starts when the stream has ended or {@link #stopWithin} has cancelled it. Cancelling the
- * subscription, {@link GossipNode#completeStreams} and {@link GossipNode#leave()} hand over in the same way.
+ * the next instance starts when the stream has ended or {@link #stopWithin} has cancelled it, and it has fetched the
+ * writes of its predecessor. Cancelling the subscription, {@link GossipNode#completeStreams} and
+ * {@link GossipNode#leave()} hand over in the same way.
  *
  * <p>Work that fails is logged, and started again after 100 ms, doubling up to 30 s. Work that completes stays finished
- * on that instance until it moves or its row changes. A row that changes is restarted, and one that is removed is
- * stopped. After instances may have run the same work, the remaining one restarts it.
+ * on that instance until it moves or its row changes. A row that changes is restarted, also with a backoff, and one
+ * that is removed is stopped. Work that may have run twice is restarted once.
  *
  * @since 0.1.0
  */
@@ -33,7 +35,7 @@ public interface Shards {
 
         /**
          * Returns the stream that does the work; its elements are ignored. It is called and subscribed to on a thread
-         * that may block.
+         * that may block, with the Reactor context of the subscriber.
          *
          * @param stop completes when the stream should end
          */
@@ -46,7 +48,10 @@ public interface Shards {
      */
     Shards atLeast(int candidates);
 
-    /** Returns a copy that cancels a stream if it has not ended this long after {@code stop}; 5 s by default. */
+    /**
+     * Returns a copy that cancels a stream if it has not ended this long after {@code stop}, and waits as long for the
+     * writes of a predecessor; 5 s by default.
+     */
     Shards stopWithin(Duration limit);
 
     /**
@@ -55,7 +60,7 @@ public interface Shards {
      * @param rows a view of this library. Keys that no topic has encoded, such as groups, are hashed as text if they
      *     are text, numbers, enums or UUIDs, and otherwise as JSON
      * @return completes after the hand-over when the node leaves or a topic of the view is closed; fails if the view
-     *     does
+     *     does, so add {@code retryWhen}
      */
     <K, V> Mono<Void> run(View<K, V> rows, Work<? super K, ? super V> work);
 

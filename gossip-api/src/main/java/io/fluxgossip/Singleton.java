@@ -7,7 +7,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Runs a pipeline on one of the instances; it is no lock, and both sides of a partition run the work. Get one from
- * {@link GossipNode#singleton}. It behaves as {@link Shards} with a single row. Immutable, and safe for any thread.
+ * {@link GossipNode#singleton}. It behaves as {@link Shards} with a single row, but stays where it runs well when
+ * candidates join, and moves on when it keeps failing. Immutable, and safe for any thread.
  *
  * <pre>{@code
  * node.singleton("prices").run(stop -> prices.mirrorMaps(tables.takeUntilOther(stop))).subscribe();

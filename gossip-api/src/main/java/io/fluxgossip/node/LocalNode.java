@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -74,11 +75,7 @@ final class LocalNode implements GossipNode, SharedTopics {
         this.engine = engine;
         this.listener = listener;
         this.seedSearch = seedSearch;
-        this.candidates = new Candidates(
-                engine.loop(),
-                this,
-                engine.isObserver(),
-                name -> engine.meters().registerWork(name, this));
+        this.candidates = new Candidates(engine.loop(), this, engine.members(), new CandidateHost());
     }
 
     /**
@@ -179,7 +176,7 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Mono<Void> ready() {
-        return engine.topics().ready();
+        return engine.topics().ready(topic -> true);
     }
 
     @Override
@@ -323,5 +320,33 @@ final class LocalNode implements GossipNode, SharedTopics {
     @Override
     public String toString() {
         return "node " + id() + " at " + address();
+    }
+
+    private final class CandidateHost implements Candidates.Host {
+
+        @Override
+        public boolean isObserver() {
+            return engine.isObserver();
+        }
+
+        @Override
+        public Mono<Void> whenReady(Predicate<String> topics) {
+            return engine.topics().ready(topics);
+        }
+
+        @Override
+        public Mono<Void> catchUp(Predicate<String> topics, Set<NodeId> members) {
+            return engine.topics().catchUp(topics, members);
+        }
+
+        @Override
+        public void onNewWork(String name) {
+            engine.meters().registerWork(name, LocalNode.this);
+        }
+
+        @Override
+        public void setIdleWork(String candidate, @Nullable String reason) {
+            engine.loop().submit(() -> engine.healthMonitor().setIdleWork(candidate, reason));
+        }
     }
 }

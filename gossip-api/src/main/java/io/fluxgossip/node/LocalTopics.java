@@ -25,6 +25,7 @@ import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.TopicList;
+import io.fluxgossip.protocol.receipt.Goal;
 import io.fluxgossip.protocol.store.HeapBudget;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,6 +36,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -292,10 +295,23 @@ public final class LocalTopics {
         }
     }
 
-    /** See {@link GossipNode#ready}. */
-    Mono<Void> ready() {
-        return Mono.defer(
-                () -> Mono.when(topics.values().stream().map(LocalTopic::ready).toList()));
+    /** Completes when the selected topics are ready; see {@link GossipNode#ready}. */
+    Mono<Void> ready(Predicate<String> names) {
+        return forEach(names, LocalTopic::ready);
+    }
+
+    /** Completes within the loop when this node holds what some members hold of the selected topics. */
+    Mono<Void> catchUp(Predicate<String> names, Set<NodeId> members) {
+        return forEach(
+                names,
+                topic -> waits.follow(Goal.catchUp(topic.name(), members)).next());
+    }
+
+    private Mono<Void> forEach(Predicate<String> names, Function<LocalTopic<?, ?>, Mono<?>> call) {
+        return Mono.defer(() -> Mono.when(topics.values().stream()
+                .filter(topic -> names.test(topic.name()))
+                .map(call)
+                .toList()));
     }
 
     /** See {@link GossipNode#fingerprints}. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
@@ -116,6 +117,14 @@ public final class LibraryTopicNode implements TopicNode {
     @Override
     public Map<String, String> values() {
         return node.topic(spec).snapshot();
+    }
+
+    @Override
+    public void runWork(BiFunction<String, Mono<Void>, Mono<?>> work) {
+        node.singleton("job").run(stop -> work.apply("singleton", stop)).subscribe();
+        node.shards("rows")
+                .run(node.topic(spec).view(), (key, value, stop) -> work.apply(key, stop))
+                .subscribe();
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -108,6 +109,50 @@ class NewFeaturesAmongBaselinesTest {
                 cluster.time.advanceTimeBy(ofSeconds(30));
                 assertThat(most).as("most at once, seed %d", seed).hasValue(1);
                 assertThat(running).as("at the end, seed %d", seed).hasValue(1);
+            }
+        }
+    }
+
+    @Test
+    void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack() throws IOException {
+        try (VersionLoader today = VersionLoader.ofThisBuild()) {
+            for (long seed = 0; seed < SEEDS; seed++) {
+                try (Cluster cluster = new Cluster(seed)) {
+                    IntStream.range(0, 20).forEach(row -> cluster.old.get(0).write("row" + row, "v"));
+                    Map<String, Integer> running = new HashMap<>();
+                    AtomicInteger most = new AtomicInteger();
+                    int instances = 1 + cluster.random.nextInt(3);
+                    cluster.wire.lose(seed % 2 * 0.1);
+                    for (int step = 0; step < 3 * instances; step++) {
+                        VersionLoader version = step / instances == 1 ? today : versions.get(3);
+                        TopicNode node = version.startTopicNode(
+                                "worker" + step, List.of("old0"), cluster.wire, cluster.time, seed + step, true, 16);
+                        cluster.old.add(node);
+                        node.runWork((row, stop) -> Mono.using(
+                                () -> most.accumulateAndGet(running.merge(row, 1, Integer::sum), Math::max),
+                                count ->
+                                        stop.then(Mono.delay(ofMillis(cluster.random.nextInt(3) * 400L), cluster.time)),
+                                count -> running.merge(row, -1, Integer::sum)));
+                        cluster.time.advanceTimeBy(ofMillis(cluster.random.nextInt(5_000)));
+                        if (step >= instances) {
+                            cluster.old.get(versions.size() + step - instances).leave();
+                        }
+                        if (seed % 2 == 0 && step % instances == 0) {
+                            cluster.time.advanceTimeBy(ofSeconds(10));
+                            assertThat(running)
+                                    .as("step %d, seed %d", step, seed)
+                                    .hasSize(21)
+                                    .doesNotContainValue(0);
+                        }
+                    }
+                    cluster.wire.lose(0);
+                    cluster.time.advanceTimeBy(ofSeconds(30));
+                    assertThat(most).as("most at once, seed %d", seed).hasValue(1);
+                    assertThat(running)
+                            .as("at the end, seed %d", seed)
+                            .hasSize(21)
+                            .doesNotContainValue(0);
+                }
             }
         }
     }

@@ -2,7 +2,9 @@ package io.fluxgossip.compatibility.mixed;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import reactor.core.publisher.Mono;
 
 /**
  * A node of any version with one topic, as {@link ConvergedStorm} uses it. An {@code Ack} is passed as the name of its
@@ -46,6 +48,9 @@ public interface TopicNode {
 
     /** Returns the current entries of the topic. */
     Map<String, String> values();
+
+    /** Becomes a candidate for a singleton and for the keys of the topic. The first three baselines cannot. */
+    void runWork(BiFunction<String, Mono<Void>, Mono<?>> work);
 
     /** Begins to leave the cluster in an orderly way. */
     void leave();

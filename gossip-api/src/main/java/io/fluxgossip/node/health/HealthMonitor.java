@@ -64,6 +64,9 @@ public final class HealthMonitor {
     /** The reason for each topic that lacks room to become ready, by its name. */
     private final Map<String, String> incompleteTopics = new TreeMap<>();
 
+    /** Why singletons and shards do not run, by candidate. These reasons leave the state as it is. */
+    private final Map<String, String> idleWork = new TreeMap<>();
+
     public HealthMonitor(Members members, Joining joining, HeapBudget heapBudget, Loop loop) {
         this.loop = loop;
         this.members = members;
@@ -115,6 +118,12 @@ public final class HealthMonitor {
                 topic,
                 "topic '" + topic + "' is not ready: members hold more than this node's limit of " + limit
                         + ". Raise it, delete keys, or declare the topic partial()"));
+    }
+
+    /** Sets why the work of a candidate does not run, for the next check; null if it does. */
+    public void setIdleWork(String candidate, @Nullable String reason) {
+        assert loop.isWithin();
+        idleWork.compute(candidate, (same, earlier) -> reason);
     }
 
     /** Returns whether topics have filled or freed their heap budget since the last check. */
@@ -199,7 +208,10 @@ public final class HealthMonitor {
      * Stores a changed health, and notifies the subscribers. They are not notified of new reasons while the node is
      * joining, since each attempt to reach a seed can change those.
      */
-    private void publish(State state, List<String> reasons, long nowMillis) {
+    private void publish(State state, List<String> ofState, long nowMillis) {
+        List<String> reasons = idleWork.isEmpty()
+                ? ofState
+                : Stream.concat(ofState.stream(), idleWork.values().stream()).toList();
         Health previous = health;
         boolean isSameState = state == previous.state();
         if (!isSameState || !reasons.equals(previous.reasons())) {

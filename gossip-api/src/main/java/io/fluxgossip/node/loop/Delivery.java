@@ -3,11 +3,14 @@ package io.fluxgossip.node.loop;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.InlineKey;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,11 +67,13 @@ public final class Delivery implements Scheduler {
     /** The results that wait until the outermost one of this thread has returned; null if there are none. */
     private static final ThreadLocal<@Nullable Queue<Runnable>> POSTPONED = new ThreadLocal<>();
 
+    private final String node;
     private final Scheduler timers;
     private final @Nullable Scheduler applicationScheduler;
     private final SerialLoop loop;
     private final UserThreads subscriberThreads;
     private final UserThreads resultThreads;
+    private final List<UserThreads> furtherThreads = new CopyOnWriteArrayList<>();
     private final ThrottledLog rejectionLog;
 
     /** The tasks that the application's scheduler has rejected: at most one for each subscriber and waiting call. */
@@ -83,6 +88,7 @@ public final class Delivery implements Scheduler {
 
     /** @param applicationScheduler null to use the threads of the node */
     Delivery(String node, Scheduler timers, @Nullable Scheduler applicationScheduler, SerialLoop loop) {
+        this.node = node;
         this.timers = timers;
         this.applicationScheduler = applicationScheduler;
         this.loop = loop;
@@ -109,6 +115,7 @@ public final class Delivery implements Scheduler {
         isClosed = true;
         subscriberThreads.stopIdling();
         resultThreads.stopIdling();
+        furtherThreads.forEach(UserThreads::stopIdling);
         retryRejected();
     }
 
@@ -117,6 +124,23 @@ public final class Delivery implements Scheduler {
         if (!loop.isRunByCurrentThread()) {
             threads.wake();
         }
+    }
+
+    // Further threads
+
+    /** Returns the application's scheduler, or else threads that serve only this purpose. */
+    public Executor threadsForApplication(String purpose) {
+        return applicationScheduler == null ? reservedThreads(purpose) : this::schedule;
+    }
+
+    /** Returns threads that serve only this purpose, unless the application's scheduler also determines the time. */
+    public Executor reservedThreads(String purpose) {
+        if (applicationScheduler == timers || applicationScheduler == Schedulers.immediate()) {
+            return this::schedule;
+        }
+        UserThreads threads = new UserThreads("gossip-" + node + "-" + purpose);
+        furtherThreads.add(threads);
+        return threads;
     }
 
     // The application's scheduler
@@ -282,18 +306,30 @@ public final class Delivery implements Scheduler {
     /** Creates the task of a subscriber, which runs inline if the subscriber's context asks for that. */
     public Task task(ContextView subscriberContext, BooleanSupplier work) {
         boolean isInline = applicationScheduler == Schedulers.immediate() || subscriberContext.hasKey(InlineKey.class);
-        return new Task(isInline ? Place.INLINE : Place.SUBSCRIBERS, work);
+        return new Task(isInline ? Place.INLINE : Place.SUBSCRIBERS, null, work);
     }
 
     /** Creates a task that runs no code of the application, and must go on even if all subscribers are blocked. */
     public Task internalTask(BooleanSupplier work) {
-        return new Task(Place.TIMERS, work);
+        return task(this::executeOnTimers, work);
+    }
+
+    public Task task(Executor threads, BooleanSupplier work) {
+        return new Task(Place.ELSEWHERE, threads, work);
+    }
+
+    private void executeOnTimers(Runnable work) {
+        try {
+            timers.schedule(work);
+        } catch (RejectedExecutionException closed) {
+            execute(resultThreads, work);
+        }
     }
 
     private enum Place {
         SUBSCRIBERS,
         INLINE,
-        TIMERS
+        ELSEWHERE
     }
 
     /**
@@ -303,6 +339,10 @@ public final class Delivery implements Scheduler {
     public final class Task {
 
         private final Place place;
+
+        /** Null unless the place is {@code ELSEWHERE}. */
+        private final @Nullable Executor threads;
+
         private final BooleanSupplier work;
         private final Runnable runner = this::run;
 
@@ -312,7 +352,8 @@ public final class Delivery implements Scheduler {
          */
         private final AtomicInteger requests = new AtomicInteger();
 
-        private Task(Place place, BooleanSupplier work) {
+        private Task(Place place, @Nullable Executor threads, BooleanSupplier work) {
+            this.threads = threads;
             this.place = place;
             this.work = work;
         }
@@ -338,20 +379,12 @@ public final class Delivery implements Scheduler {
                 loop.run(runner);
             } else if (place == Place.INLINE) {
                 run();
-            } else if (place == Place.TIMERS) {
-                executeOnTimers();
+            } else if (threads != null) {
+                threads.execute(runner);
             } else if (applicationScheduler != null) {
                 execute(applicationScheduler, runner);
             } else {
                 execute(subscriberThreads, runner);
-            }
-        }
-
-        private void executeOnTimers() {
-            try {
-                timers.schedule(runner);
-            } catch (RejectedExecutionException closed) {
-                execute(resultThreads, runner);
             }
         }
 

@@ -3,36 +3,62 @@ package io.fluxgossip.node.shard;
 import io.fluxgossip.model.Hashing;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns each row to the active candidate with the highest hash of both (rendezvous hashing), so that a new candidate
- * takes only its share, and from all others alike. It hashes encoded keys and names, which are equal in every JVM.
+ * takes only its share, and from all others alike. It hashes encoded keys and names, which are equal in every JVM. A
+ * singleton stays with the earliest claim instead, unless there is a plain candidate, which knows no claims.
  *
- * @param members the names of the nodes of the active candidates, by the ids of these
+ * @param seats the candidates by their ids
  * @param atLeast with fewer candidates, no row is assigned
  */
-record Assignment(Map<String, String> members, int atLeast) {
+record Assignment(Map<String, Seat> seats, int atLeast) {
 
-    /** Returns the id of the candidate for the row with this hash; null if there are too few. */
+    /** The part of a {@link Candidacy} on which the assignment depends. */
+    record Seat(String member, boolean isActive, boolean isResting, boolean isPlain, long claim) {
+
+        private long rank(long rowHash) {
+            return Hashing.hash(Hashing.hash(member), rowHash);
+        }
+    }
+
+    /** Returns the number of candidates that count for {@code atLeast}, of those whose members match. */
+    long count(Predicate<String> members) {
+        return seats.values().stream()
+                .filter(seat -> (seat.isActive || seat.isResting) && members.test(seat.member))
+                .count();
+    }
+
+    boolean hasEnough() {
+        return atLeast == 1 || count(member -> true) >= atLeast;
+    }
+
+    boolean hasPlainCandidate() {
+        return seats.values().stream().anyMatch(Seat::isPlain);
+    }
+
+    /** Returns the id of the active candidate that is preferred for a row, however few there are; null if none is. */
     @Nullable
-    String holderOf(long rowHash) {
-        String holder = null;
-        for (String id : members.keySet()) {
-            if (holder == null || outranks(id, holder, rowHash)) {
-                holder = id;
+    String preferredFor(long rowHash) {
+        String best = null;
+        for (Map.Entry<String, Seat> seat : seats.entrySet()) {
+            if (seat.getValue().isActive && (best == null || outranks(seat.getKey(), best, rowHash))) {
+                best = seat.getKey();
             }
         }
-        return members.size() < atLeast ? null : holder;
+        return best;
     }
 
     /** Returns whether a candidate is preferred to another one. Two on the same node are ordered by their ids. */
     boolean outranks(String id, String otherId, long rowHash) {
-        int order = Long.compare(rank(id, rowHash), rank(otherId, rowHash));
+        Seat one = Objects.requireNonNull(seats.get(id));
+        Seat other = Objects.requireNonNull(seats.get(otherId));
+        if (one.claim != other.claim && !hasPlainCandidate()) {
+            return other.claim == 0 || (one.claim != 0 && one.claim < other.claim);
+        }
+        int order = Long.compare(one.rank(rowHash), other.rank(rowHash));
         return order == 0 ? id.compareTo(otherId) < 0 : order > 0;
-    }
-
-    private long rank(String id, long rowHash) {
-        return Hashing.hash(Hashing.hash(Objects.requireNonNull(members.get(id))), rowHash);
     }
 }

@@ -4,25 +4,28 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Shards;
+import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
-import io.fluxgossip.codec.SameContent;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.Hashing;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.stream.Rows;
-import io.fluxgossip.protocol.context.RecentMap;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -31,22 +34,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
+import reactor.util.context.Context;
 
 /**
- * One subscription to {@link Shards#run}: it runs the rows that are assigned to it, and hands them over to other
- * candidates without an overlap. Each candidate owns one entry, its {@link Candidacy}, however many rows there are.
- *
- * <ol>
- *   <li>A candidate writes its entry as <i>joining</i>, and waits for a converged state. From then on it knows all
- *       candidates, and all know it. It becomes <i>active</i>, which assigns rows to it.
- *   <li>Each other candidate stops the rows for which the new one is preferred, and then lists it as <i>yielded to</i>.
- *   <li>A candidate starts rows only while all others have yielded to it.
- *   <li>To withdraw, it stops all rows and then removes its entry. If it fails, the entry vanishes with its owner.
- * </ol>
- *
- * <p>Invariant: a candidate runs no row for which one that it lists is preferred. So two candidates run the same row
- * only if one of them has not seen the entry of the other. When that ends, they count an <i>overlap</i> in their
- * entries, and all candidates restart their rows, since the other run may have undone their work.
+ * One subscription to {@link Shards#run}. It passes the entries of all candidates to its {@link Coordination} and the
+ * rows to its {@link Jobs}, and writes its own entry, a {@link Candidacy}. To withdraw, it stops all rows and then
+ * removes that entry. If its node fails, the entry vanishes with its owner.
  *
  * <p>All state belongs to one task, {@link #step}. Other threads set the volatile inputs and request it.
  */
@@ -55,23 +48,39 @@ final class Candidate<K, V> {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
     private static final long WRITE_RETRY_MILLIS = 1_000;
 
+    /** Time that rows have to stop before the entry lists them, and the shortest time between two such lists. */
+    private static final long LIST_AFTER_MILLIS = 250;
+
+    /** While more rows are stopping, the entry stays as it is, and all successors wait. */
+    private static final int MAX_LISTED_ROWS = 1_000;
+
+    /** Number of failures in a row after which a singleton is offered to another candidate. */
+    private static final int FAILURES_UNTIL_OFFER = 5;
+
+    /** Time without a run after which the log and the health report the reason. */
+    private static final long IDLE_MILLIS = 60_000;
+
+    /** Time between two checks for that, and for the time limits of the coordination. */
+    private static final long CHECK_MILLIS = 2_000;
+
+    private final Candidates node;
     private final Loop loop;
     private final Settings settings;
     private final Topic<String, Candidacy> topic;
     private final String id;
-    private final ToLongFunction<K> hashOfKey;
-    private final Shards.Work<? super K, ? super V> work;
+    private final Coordination coordination;
+    private final Jobs<K, V> jobs;
     private final Delivery.Task task;
     private final ThrottledLog log;
     private final Disposable.Composite subscriptions = Disposables.composite();
+    private final Disposable.Swap checkTimer = Disposables.swap();
     private final OneTimeSignal withdrawn = new OneTimeSignal();
 
     // Inputs
     private volatile @Nullable Rows<K, V> newestRows;
     private volatile @Nullable Map<String, Candidacy> newestEntries;
     private volatile @Nullable Map<String, Candidacy> entriesAfterBarrier;
-    private final Queue<Job<K, V>> endedJobs = new ConcurrentLinkedQueue<>();
-
+    private final Queue<K> endedKeys = new ConcurrentLinkedQueue<>();
     private volatile boolean isWithdrawing;
     private volatile boolean mustCancel;
     private volatile @Nullable Throwable failure;
@@ -79,35 +88,23 @@ final class Candidate<K, V> {
     /** The entry that was written last; null if none was, or if that write has failed. */
     private volatile @Nullable Candidacy written;
 
+    /** Why the last write was refused; null if it was not. */
+    private volatile @Nullable String refusal;
+
     private final AtomicInteger runningCount = new AtomicInteger();
     private final AtomicBoolean isBarrierRequested = new AtomicBoolean();
 
-    private Rows<K, V> rows = Rows.empty();
-    private Map<String, Candidacy> others = Map.of();
-    private Assignment assignment = new Assignment(Map.of(), 1);
-    private final Map<K, Job<K, V>> jobs = new HashMap<>();
+    /** When the rows that are stopping may be listed; null while there are none. */
+    private @Nullable Long listMillis;
 
-    /** The active candidates to which this one has not yielded yet, each with the jobs that have to end first. */
-    private final Map<String, Set<Job<K, V>>> pendingYields = new HashMap<>();
-
-    /** The last count of overlaps that was seen of each candidate, also of those that have vanished. */
-    private final Map<String, Integer> seenOverlaps = new RecentMap<>(4_096);
-
-    private int overlaps;
-    private boolean hasNewOverlap;
-    private boolean mustRestart;
-
-    /** Whether all other candidates have yielded to this one. */
-    private boolean mayStart;
-
-    /** Whether that has ever been so, so that work may have run. */
-    private boolean hasBeenAllowed;
-
+    private long nextCheckMillis;
+    private long unhinderedMillis;
+    private @Nullable String reportedObstacle;
     private boolean areJobsStopping;
     private boolean isRemoved;
 
     /** The settings of {@link Shards}. */
-    record Settings(String name, int atLeast, Duration stopLimit) {
+    record Settings(String name, boolean isSingleton, int atLeast, Duration stopLimit) {
         Settings {
             if (atLeast < 1) {
                 throw new IllegalArgumentException(
@@ -118,30 +115,59 @@ final class Candidate<K, V> {
                         "the time limit must not be negative, was " + stopLimit + " (stopWithin)");
             }
         }
+
+        /** Returns the hash of the row with this key. */
+        long hash(Bytes key) {
+            return Hashing.hash(Hashing.hash(name), key.longHash());
+        }
     }
 
     Candidate(
-            Loop loop,
+            Candidates node,
             Settings settings,
-            Topic<String, Candidacy> topic,
             String id,
             ToLongFunction<K> hashOfKey,
-            Shards.Work<? super K, ? super V> work) {
-        this.loop = loop;
+            Shards.Work<? super K, ? super V> work,
+            Context context) {
+        this.node = node;
+        this.loop = node.loop;
         this.settings = settings;
-        this.topic = topic;
+        this.topic = node.topicOf(settings.name());
         this.id = id;
-        this.hashOfKey = hashOfKey;
-        this.work = work;
-        this.task = loop.delivery().task(this::step);
-        this.log = new ThrottledLog(
-                loop::now, line -> LOG.warn("{}: work '{}' {}", loop.id().name(), settings.name(), line));
+        this.coordination = new Coordination(id, loop.id().name(), settings);
+        this.jobs = new Jobs<>(
+                new Job.Shared<>(loop, node.threads, work, context, runningCount, this::onEnd),
+                coordination,
+                hashOfKey,
+                members -> node.catchUp(members, settings.stopLimit(), log()),
+                this::stop);
+        this.task = loop.delivery().task(node.threads.candidates(), this::step);
+        this.log =
+                new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), line));
+        this.unhinderedMillis = loop.now();
+    }
+
+    private Consumer<String> log() {
+        return line -> log.write(describe(line));
+    }
+
+    private String describe(String event) {
+        return "work '" + settings.name() + "' " + event;
     }
 
     void start(Flux<Rows<K, V>> states, Runnable onWithdrawn) {
         whenWithdrawn().onErrorComplete().subscribe(null, null, onWithdrawn);
         follow(states.doOnNext(state -> newestRows = state));
-        follow(topic.view().states().doOnNext(state -> newestEntries = state));
+        follow(entries().doOnNext(state -> newestEntries = state));
+        if (settings.atLeast() > 1) {
+            follow(node.members.revisions().contextWrite(GossipNode.INLINE));
+        }
+        task.request();
+    }
+
+    /** The entries arrive inline, since work may block all threads for subscribers. */
+    private Flux<? extends Map<String, Candidacy>> entries() {
+        return topic.states().map(Snapshot::entries).contextWrite(GossipNode.INLINE);
     }
 
     private void follow(Flux<?> input) {
@@ -157,10 +183,10 @@ final class Candidate<K, V> {
      */
     private void awaitBarrierOnce() {
         if (!isBarrierRequested.getAndSet(true)) {
-            follow(topic.converged(Ack.holders())
+            follow(topic.converged(Ack.holders().orAlone())
                     .next()
                     .onErrorComplete()
-                    .flatMapMany(confirmed -> topic.view().states())
+                    .flatMapMany(confirmed -> entries())
                     .doOnNext(state -> entriesAfterBarrier = state));
         }
     }
@@ -197,14 +223,14 @@ final class Candidate<K, V> {
 
     /** Brings the jobs and the entry up to date with the inputs. Returns false, since it needs no further run. */
     private boolean step() {
-        Set<K> affectedKeys = new LinkedHashSet<>();
-        for (Job<K, V> job = endedJobs.poll(); job != null; job = endedJobs.poll()) {
-            onEnded(job);
-            affectedKeys.add(job.key);
+        Set<K> ended = new LinkedHashSet<>();
+        for (K key = endedKeys.poll(); key != null; key = endedKeys.poll()) {
+            ended.add(key);
         }
         try {
             if (!isWithdrawing) {
-                advance(affectedKeys);
+                advance(ended);
+                checkIfDue();
             }
         } catch (Throwable unusableKey) {
             fail(unusableKey);
@@ -215,142 +241,78 @@ final class Candidate<K, V> {
         return false;
     }
 
-    private void onEnded(Job<K, V> job) {
-        job.markEnded();
-        runningCount.decrementAndGet();
-        pendingYields.values().removeIf(blocking -> blocking.remove(job) && blocking.isEmpty());
-    }
-
-    private void advance(Set<K> affectedKeys) {
-        boolean isActive = entriesAfterBarrier != null;
-        Map<String, Candidacy> entries = isActive ? entriesAfterBarrier : newestEntries;
-        Rows<K, V> newest = newestRows;
-        if (entries == null || newest == null) {
-            return;
-        }
-        newest.forEachChangeSince(rows, (key, before, after) -> affectedKeys.add(key));
-        rows = newest;
-        readEntries(entries);
-        boolean hasMoved = updateAssignment(isActive);
-        boolean couldStart = mayStart;
-        mayStart = isActive
-                && others.values().stream().allMatch(other -> other.yieldedTo().contains(id));
-        hasBeenAllowed |= mayStart;
-        if (hasMoved || (mayStart && !couldStart)) {
-            affectedKeys.addAll(rows.keySet());
-        }
-        if (mayStart && mustRestart) {
-            mustRestart = false;
-            jobs.values().forEach(this::stop);
-        }
-        affectedKeys.forEach(this::reconcile);
-        writeEntry(isActive);
-    }
-
-    /** Reads the entries of the other candidates, and looks for overlaps. */
-    private void readEntries(Map<String, Candidacy> entries) {
-        Map<String, Candidacy> before = others;
-        others = new HashMap<>(entries);
-        others.remove(id);
-        others.forEach((otherId, other) -> {
-            Integer seen = seenOverlaps.put(otherId, other.overlaps());
-            boolean hasAppearedActive = other.isActive() && !before.containsKey(otherId);
-            boolean wasSeparated =
-                    hasAppearedActive && (seen != null || !other.yieldedTo().contains(id));
-            hasNewOverlap |= hasBeenAllowed && wasSeparated;
-            mustRestart |= hasBeenAllowed && (wasSeparated || other.overlaps() > (seen == null ? 0 : seen));
-        });
-    }
-
-    /** Returns whether the active candidates have changed. New ones have to wait for the jobs that they take. */
-    private boolean updateAssignment(boolean isActive) {
-        Map<String, String> active =
-                new HashMap<>(isActive ? Map.of(id, loop.id().name()) : Map.of());
-        others.forEach((otherId, other) -> {
-            if (other.isActive()) {
-                active.put(otherId, other.member());
+    private void advance(Set<K> ended) {
+        boolean isKnownToAll = entriesAfterBarrier != null;
+        Map<String, Candidacy> entries = isKnownToAll ? entriesAfterBarrier : newestEntries;
+        Rows<K, V> rows = newestRows;
+        if (entries != null && rows != null) {
+            if (settings.isSingleton()) {
+                jobs.findFailing(FAILURES_UNTIL_OFFER)
+                        .ifPresent(pace -> coordination.offer(pace.endMillis(), loop.now()));
             }
-        });
-        Map<String, String> before = assignment.members();
-        if (active.equals(before)) {
-            return false;
+            coordination.update(entries, isKnownToAll, node::isTrusted, loop.now());
+            jobs.update(rows, ended);
+            writeEntry();
         }
-        assignment = new Assignment(active, settings.atLeast());
-        pendingYields.keySet().retainAll(active.keySet());
-        for (String otherId : active.keySet()) {
-            if (!before.containsKey(otherId) && !otherId.equals(id)) {
-                jobs.values().stream()
-                        .filter(job -> !job.hasEnded() && assignment.outranks(otherId, id, job.hash))
-                        .forEach(job -> pendingYields
-                                .computeIfAbsent(otherId, absent -> new HashSet<>())
-                                .add(job));
+    }
+
+    private void onEnd(Job<K, V> job, @Nullable Throwable cause) {
+        if (cause != null && !loop.isClosed()) {
+            String line = describe(
+                    "has failed for '" + job.key + "', and is started again: " + GossipException.reasonOf(cause));
+            if (cause instanceof Error) {
+                log.write(line, text -> LOG.warn(loop.id().name() + ": " + text, cause));
+            } else {
+                log.write(line);
             }
         }
-        return true;
-    }
-
-    /** Stops the job of a key if its row has moved or changed, and starts one if none is left and one is due. */
-    private void reconcile(K key) {
-        Job<K, V> job = jobs.get(key);
-        V value = rows.get(key);
-        long hash = job == null ? hashOfKey.applyAsLong(key) : job.hash;
-        boolean isAssigned = value != null && id.equals(assignment.holderOf(hash));
-        boolean isJobCurrent = job != null && isAssigned && SameContent.test(job.value, value);
-        if (job != null && !job.hasEnded()) {
-            if (!isJobCurrent) {
-                stop(job);
-            }
-        } else if (job == null || !isJobCurrent || !job.isFinished()) {
-            jobs.remove(key);
-            if (value != null && isAssigned && mayStart) {
-                startJob(new Job<>(loop, key, value, hash), isJobCurrent ? job : null);
-            }
-        }
-    }
-
-    private void startJob(Job<K, V> job, @Nullable Job<K, V> previous) {
-        jobs.put(job.key, job);
-        runningCount.incrementAndGet();
-        job.run(work, previous, cause -> logFailure(job, cause)).subscribe(null, null, () -> {
-            endedJobs.add(job);
-            task.request();
-        });
-    }
-
-    private void logFailure(Job<K, V> job, Throwable cause) {
-        if (!loop.isClosed()) {
-            log.write("has failed for '" + job.key + "', and is started again: " + GossipException.reasonOf(cause));
-        }
+        endedKeys.add(job.key);
+        task.request();
     }
 
     private void stop(Job<K, V> job) {
-        if (!job.hasEnded()) {
-            job.stop(
-                    settings.stopLimit(),
-                    () -> log.write("is cancelled for '" + job.key + "', since it has not ended " + settings.stopLimit()
-                            + " after stop (stopWithin)"));
-        }
+        job.stop(
+                settings.stopLimit(),
+                () -> log.write(describe("is cancelled for '" + job.key + "', since it has not ended "
+                        + settings.stopLimit() + " after stop (stopWithin)")));
     }
 
-    /** An overlap is counted only after yielding, so that the others restart after this candidate has stopped. */
-    private void writeEntry(boolean isActive) {
-        if (hasNewOverlap && pendingYields.isEmpty()) {
-            hasNewOverlap = false;
-            overlaps++;
+    /** Answers that nobody needs any more cause no write. They go with the next one. */
+    private void writeEntry() {
+        List<Long> stopping = jobs.stoppingRows(MAX_LISTED_ROWS + 1);
+        if (stopping.isEmpty()) {
+            listMillis = null;
+        } else if (listMillis == null) {
+            postponeList();
         }
-        Set<String> yieldedTo = new HashSet<>(assignment.members().keySet());
-        yieldedTo.remove(id);
-        yieldedTo.removeAll(pendingYields.keySet());
-        Candidacy entry = new Candidacy(loop.id().name(), isActive, overlaps, yieldedTo);
-        if (!entry.equals(written)) {
+        if (listMillis != null && (loop.now() < listMillis || stopping.size() > MAX_LISTED_ROWS)) {
+            return;
+        }
+        Candidacy entry = coordination.entry(stopping);
+        Candidacy last = written;
+        if (last == null || (!entry.equals(last) && !entry.equals(last.withoutAnswers()))) {
             written = entry;
-            topic.put(id, entry, Put.owned()).subscribe(version -> awaitBarrierOnce(), this::retryWrite);
+            topic.put(id, entry, Put.owned()).subscribe(version -> onWritten(), this::retryWrite);
+            if (listMillis != null) {
+                postponeList();
+            }
         }
     }
 
-    private void retryWrite(Throwable refusal) {
+    private void postponeList() {
+        listMillis = loop.now() + LIST_AFTER_MILLIS;
+        loop.schedule(task::request, LIST_AFTER_MILLIS);
+    }
+
+    private void onWritten() {
+        refusal = null;
+        awaitBarrierOnce();
+    }
+
+    private void retryWrite(Throwable cause) {
         if (!loop.isClosed()) {
-            log.write("waits, since its entry cannot be written: " + GossipException.reasonOf(refusal));
+            refusal = "its entry cannot be written: " + GossipException.reasonOf(cause);
+            log.write(describe("waits, since " + refusal));
             loop.schedule(
                     () -> {
                         written = null;
@@ -360,13 +322,48 @@ final class Candidate<K, V> {
         }
     }
 
+    /** Reports why work has not run for a minute. */
+    private void checkIfDue() {
+        long nowMillis = loop.now();
+        if (nowMillis >= nextCheckMillis) {
+            nextCheckMillis = nowMillis + CHECK_MILLIS;
+            checkTimer.update(loop.schedule(task::request, CHECK_MILLIS));
+            Optional<String> obstacle = newestRows == null
+                    ? Optional.of("this node or the view of its rows is not ready")
+                    : Optional.ofNullable(refusal)
+                            .or(() -> Optional.ofNullable(coordination.obstacle()))
+                            .or(jobs::awaitedPredecessor);
+            unhinderedMillis = obstacle.isEmpty() ? nowMillis : unhinderedMillis;
+            report(obstacle.filter(reason -> nowMillis - unhinderedMillis >= IDLE_MILLIS)
+                    .or(() -> jobs.obstacle(IDLE_MILLIS))
+                    .map(reason -> describe("has not run for a minute: " + reason))
+                    .orElse(null));
+        }
+    }
+
+    private void report(@Nullable String obstacle) {
+        if (!Objects.equals(obstacle, reportedObstacle)) {
+            if (obstacle != null && reportedObstacle == null) {
+                log.write(obstacle);
+            }
+            reportedObstacle = obstacle;
+            node.reportIdleWork(id, obstacle);
+        }
+    }
+
     private void handOver() {
         subscriptions.dispose();
+        checkTimer.dispose();
+        report(null);
         if (!areJobsStopping || mustCancel) {
             areJobsStopping = true;
-            jobs.values().forEach(mustCancel ? Job::cancel : this::stop);
+            jobs.endAll(mustCancel ? Job::cancel : this::stop);
         }
-        if (runningCount.get() == 0 && !isRemoved) {
+        if (runningCount.get() > 0) {
+            if (coordination.leave()) {
+                writeEntry();
+            }
+        } else if (!isRemoved) {
             isRemoved = true;
             Throwable cause = failure;
             topic.remove(id).onErrorComplete().subscribe(null, null, () -> {

@@ -1,12 +1,17 @@
 package io.fluxgossip.node.shard;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Member;
 import io.fluxgossip.Shards;
 import io.fluxgossip.Singleton;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Names;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.stream.Rows;
 import java.time.Duration;
 import java.util.Collections;
@@ -16,10 +21,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /**
  * The candidates of one node. It creates them, counts their work, and withdraws them with the node. Safe for any
@@ -29,37 +39,61 @@ public final class Candidates {
 
     private static final Duration DEFAULT_STOP_LIMIT = Duration.ofSeconds(5);
 
-    private final Loop loop;
+    final Loop loop;
+    final Members members;
+    final Job.Threads threads;
     private final GossipNode node;
-    private final boolean isObserver;
-    private final Consumer<String> onNewName;
+    private final Host host;
+
     private final Set<Candidate<?, ?>> running = ConcurrentHashMap.newKeySet();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final AtomicLong lastNumber = new AtomicLong();
     private volatile boolean isLeaving;
 
-    /** @param onNewName is called when this node first becomes a candidate under a name */
-    public Candidates(Loop loop, GossipNode node, boolean isObserver, Consumer<String> onNewName) {
-        this.isObserver = isObserver;
+    /** What candidates need from the other parts of their node. */
+    public interface Host {
+
+        boolean isObserver();
+
+        /** Completes when the selected topics are ready. */
+        Mono<Void> whenReady(Predicate<String> topics);
+
+        /** Completes when this node holds what some members hold now of the selected topics, or these are not alive. */
+        Mono<Void> catchUp(Predicate<String> topics, Set<NodeId> members);
+
+        /** Is called when this node first becomes a candidate under a name. */
+        void onNewWork(String name);
+
+        /** Sets why the work of a candidate does not run; null if it does. */
+        void setIdleWork(String candidate, @Nullable String reason);
+    }
+
+    public Candidates(Loop loop, GossipNode node, Members members, Host host) {
         this.loop = loop;
         this.node = node;
-        this.onNewName = onNewName;
+        this.members = members;
+        this.host = host;
+        Delivery delivery = loop.delivery();
+        this.threads = new Job.Threads(
+                delivery.threadsForApplication("work"),
+                Schedulers.fromExecutor(delivery.reservedThreads("stop")),
+                delivery.reservedThreads("candidates"));
     }
 
     public Shards shards(String name) {
-        return create(name);
+        return create(name, /* isSingleton= */ false);
     }
 
     public Singleton singleton(String name) {
-        return create(name).asSingleton();
+        return create(name, /* isSingleton= */ true).asSingleton();
     }
 
-    private LocalShards create(String name) {
+    private LocalShards create(String name, boolean isSingleton) {
         if (name.isEmpty() || Names.bytes(name) > Candidacy.MAX_NAME_BYTES) {
             throw new IllegalArgumentException("the name of a singleton or of shards must have 1 to "
                     + Candidacy.MAX_NAME_BYTES + " bytes of UTF-8");
         }
-        return new LocalShards(this, new Candidate.Settings(name, 1, DEFAULT_STOP_LIMIT));
+        return new LocalShards(this, new Candidate.Settings(name, isSingleton, 1, DEFAULT_STOP_LIMIT));
     }
 
     Topic<String, Candidacy> topicOf(String name) {
@@ -71,23 +105,55 @@ public final class Candidates {
             Flux<Rows<K, V>> rows,
             ToLongFunction<K> hashOfKey,
             Shards.Work<? super K, ? super V> work) {
-        return Mono.defer(() -> {
-            if (isObserver) {
+        return Mono.deferContextual(context -> {
+            if (host.isObserver()) {
                 return Mono.error(new IllegalStateException("an observer cannot run '" + settings.name() + "'"));
             }
             String id = Long.toHexString(Hashing.hash(Hashing.hash(loop.id()), lastNumber.incrementAndGet()));
-            Candidate<K, V> candidate = new Candidate<>(loop, settings, topicOf(settings.name()), id, hashOfKey, work);
+            Candidate<K, V> candidate = new Candidate<>(this, settings, id, hashOfKey, work, Context.of(context));
             if (names.add(settings.name())) {
-                onNewName.accept(settings.name());
+                host.onNewWork(settings.name());
             }
             running.add(candidate);
-            Flux<Rows<K, V>> rowsWhenReady = node.ready().onErrorComplete().thenMany(rows);
+            Flux<Rows<K, V>> rowsWhenReady = host.whenReady(Candidates::isOfApplication)
+                    .onErrorComplete()
+                    .thenMany(rows);
             candidate.start(isLeaving ? Flux.empty() : rowsWhenReady, () -> running.remove(candidate));
             return candidate.whenWithdrawn().publishOn(loop.delivery()).doOnCancel(candidate::withdraw);
         });
     }
 
-    /** Returns for how many rows work is running, or waiting to be started again, by name. */
+    /** A topic of candidates never becomes ready on a node whose members have all failed. It need not. */
+    private static boolean isOfApplication(String topic) {
+        return !topic.startsWith(Candidacy.TOPIC_PREFIX);
+    }
+
+    boolean isTrusted(String member) {
+        Member known = members.byName(member);
+        return known == null || known.state() == MemberStatus.ALIVE;
+    }
+
+    /** Completes when this node holds what these members have written, or after the limit. */
+    Mono<Void> catchUp(Set<String> names, Duration limit, Consumer<String> log) {
+        Set<NodeId> present = names.stream()
+                .flatMap(name -> Stream.ofNullable(members.byName(name)))
+                .filter(Member::isPresent)
+                .map(Member::id)
+                .collect(Collectors.toSet());
+        Runnable warn =
+                () -> log.accept("starts without the last writes of its predecessor after " + limit + " (stopWithin)");
+        return present.isEmpty() || limit.isZero()
+                ? Mono.empty()
+                : host.catchUp(Candidates::isOfApplication, present)
+                        .timeout(limit, Mono.fromRunnable(warn), loop.timers())
+                        .onErrorComplete();
+    }
+
+    void reportIdleWork(String candidate, @Nullable String reason) {
+        host.setIdleWork(candidate, reason);
+    }
+
+    /** Returns for how many rows work is running, by name. */
     public Map<String, Integer> runningCounts() {
         Map<String, Integer> counts = new TreeMap<>();
         running.forEach(candidate -> counts.merge(candidate.name(), candidate.runningCount(), Integer::sum));

@@ -4,116 +4,207 @@ import io.fluxgossip.Shards;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.Exceptions;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
-/**
- * One run of the work for one row, from its start until its stream has ended. After a failure it lasts until the
- * backoff has passed. Functions of the application run on threads that may block, never on that of the caller.
- */
+/** One run of the work for one row. It waits for its turn and for a thread, runs, and ends. Safe for any thread. */
 final class Job<K, V> {
 
-    private static final long FIRST_BACKOFF_MILLIS = 100;
-    private static final long MAX_BACKOFF_MILLIS = 30_000;
+    private enum Phase {
+        WAITING,
+        RUNNING,
+        ENDED
+    }
+
+    /**
+     * The threads of all work of a node. They are separate, since work that blocks must not keep its own stop, or the
+     * candidate that sends it, from running.
+     */
+    record Threads(Executor work, Scheduler signals, Executor candidates) {}
+
+    /**
+     * What the jobs of one candidate have in common.
+     *
+     * @param context the Reactor context of the subscriber
+     * @param onEnd receives each job that has ended, and its failure if there is one
+     */
+    record Shared<K, V>(
+            Loop loop,
+            Threads threads,
+            Shards.Work<? super K, ? super V> work,
+            Context context,
+            AtomicInteger runningCount,
+            BiConsumer<Job<K, V>, @Nullable Throwable> onEnd) {}
 
     final K key;
     final V value;
     final long hash;
-    private final Loop loop;
+    private final Shared<K, V> shared;
     private final OneTimeSignal stop = new OneTimeSignal();
-    private final OneTimeSignal cancellation = new OneTimeSignal();
-    private final Disposable.Swap stopTimer = Disposables.swap();
+    private final Disposable.Swap timer = Disposables.swap();
+    private final WorkSubscriber subscriber = new WorkSubscriber();
 
-    /** The pause after the failure of this run; 0 unless it has failed. */
-    private volatile long backoffMillis;
-
-    // Used by the task of the candidate only
+    // Guarded by this object
+    private Phase phase = Phase.WAITING;
+    private Pace pace;
+    private long sinceMillis;
     private boolean isStopping;
-    private boolean hasEnded;
 
-    Job(Loop loop, K key, V value, long hash) {
-        this.loop = loop;
+    Job(Shared<K, V> shared, K key, V value, long hash, Pace pace) {
+        this.shared = shared;
         this.key = key;
         this.value = value;
         this.hash = hash;
+        this.pace = pace;
+        this.sinceMillis = shared.loop.now();
     }
 
-    /**
-     * Returns the run, which completes when it has ended for any reason.
-     *
-     * @param previous the run that has failed just before; null if there is none
-     */
-    Mono<Void> run(
-            Shards.Work<? super K, ? super V> work, @Nullable Job<K, V> previous, Consumer<Throwable> onFailure) {
-        long startMillis = loop.now();
-        long previousBackoffMillis = previous == null ? 0 : previous.backoffMillis;
-        return Flux.defer(() -> start(work))
-                .subscribeOn(loop.delivery(), false)
-                .cancelOn(loop.delivery())
-                .then()
-                .onErrorResume(failure -> {
-                    onFailure.accept(failure);
-                    boolean hadRecovered = loop.now() - startMillis > MAX_BACKOFF_MILLIS;
-                    backoffMillis = Math.max(
-                            FIRST_BACKOFF_MILLIS,
-                            hadRecovered ? 0 : Math.min(MAX_BACKOFF_MILLIS, 2 * previousBackoffMillis));
-                    return stop.asMono()
-                            .timeout(Duration.ofMillis(backoffMillis), loop.timers())
-                            .onErrorComplete();
-                })
-                .takeUntilOther(cancellation.asMono())
-                .doOnTerminate(stopTimer::dispose);
-    }
-
-    /** Catches errors too, which Reactor would throw instead of signalling them. */
-    private Publisher<?> start(Shards.Work<? super K, ? super V> work) {
-        try {
-            return work.start(key, value, stop.asMono().publishOn(loop.delivery()));
-        } catch (Throwable failure) {
-            return Mono.error(
-                    Exceptions.isJvmFatal(failure) ? new IllegalStateException(failure.toString(), failure) : failure);
+    /** Starts the work when the pause after its last run is over, and {@code turn} has completed. */
+    void start(Mono<Void> turn) {
+        long pauseMillis = pace().pauseMillis(shared.loop.now());
+        Runnable awaitTurn = () -> turn.subscribe(null, null, () -> shared.threads.work.execute(this::run));
+        if (pauseMillis == 0) {
+            awaitTurn.run();
+        } else {
+            timer.update(shared.loop.schedule(awaitTurn, pauseMillis));
         }
     }
 
-    /** Signals the work to stop, and cancels it after the limit. */
+    /**
+     * Reactor throws fatal errors, such as a missing class, instead of signalling them. On other threads than this one,
+     * only the strategy for failed elements gets to see them.
+     */
+    private void run() {
+        if (begin()) {
+            try {
+                Flux.<Object>defer(() -> Flux.from(
+                                shared.work.start(key, value, stop.asMono().publishOn(shared.threads.signals))))
+                        .onErrorContinue(this::abortIfFatal, (failure, element) -> {})
+                        .contextWrite(shared.context)
+                        .subscribe(subscriber);
+            } catch (Throwable failure) {
+                abort(failure);
+            }
+        }
+    }
+
+    private synchronized boolean begin() {
+        if (phase != Phase.WAITING) {
+            return false;
+        }
+        phase = Phase.RUNNING;
+        sinceMillis = shared.loop.now();
+        shared.runningCount.incrementAndGet();
+        return true;
+    }
+
+    /** Returns false, so that the stream treats the failure as it would without this strategy. */
+    private boolean abortIfFatal(Throwable failure) {
+        if (Exceptions.isFatal(failure)) {
+            abort(failure);
+        }
+        return false;
+    }
+
+    /** Signals the work to stop, and cancels it after the limit. Work that has not started never does. */
     void stop(Duration limit, Runnable onLimit) {
-        if (!isStopping) {
+        boolean isRunning;
+        synchronized (this) {
+            if (isStopping || phase == Phase.ENDED) {
+                return;
+            }
             isStopping = true;
-            stopTimer.update(loop.schedule(
+            isRunning = phase == Phase.RUNNING;
+            phase = isRunning ? phase : Phase.ENDED;
+        }
+        if (isRunning) {
+            timer.update(shared.loop.schedule(
                     () -> {
                         onLimit.run();
                         cancel();
                     },
                     limit.toMillis()));
             stop.complete();
+        } else {
+            timer.dispose();
+            shared.onEnd.accept(this, null);
         }
     }
 
     void cancel() {
         stop.complete();
-        cancellation.complete();
+        abort(null);
     }
 
-    void markEnded() {
-        hasEnded = true;
+    private void abort(@Nullable Throwable failure) {
+        shared.threads.signals.schedule(subscriber::dispose);
+        end(failure);
     }
 
-    boolean hasEnded() {
-        return hasEnded;
+    private void end(@Nullable Throwable failure) {
+        synchronized (this) {
+            if (phase == Phase.ENDED) {
+                return;
+            }
+            if (phase == Phase.RUNNING) {
+                shared.runningCount.decrementAndGet();
+                pace = pace.afterRun(sinceMillis, shared.loop.now(), failure);
+            }
+            phase = Phase.ENDED;
+        }
+        timer.dispose();
+        shared.onEnd.accept(this, failure);
     }
 
-    boolean hasFailed() {
-        return backoffMillis > 0;
+    synchronized Pace pace() {
+        return pace;
+    }
+
+    synchronized boolean isRunning() {
+        return phase == Phase.RUNNING;
+    }
+
+    synchronized boolean hasEnded() {
+        return phase == Phase.ENDED;
     }
 
     /** Returns whether the work has completed by itself, so that it is not started again for the same row. */
-    boolean isFinished() {
-        return hasEnded && !isStopping && !hasFailed();
+    synchronized boolean isFinished() {
+        return phase == Phase.ENDED && !isStopping && pace.failure() == null;
+    }
+
+    /** Returns why the work has not run for this long; null if it has. */
+    synchronized @Nullable String obstacle(long millis) {
+        long nowMillis = shared.loop.now();
+        boolean hasRecovered = phase == Phase.RUNNING && nowMillis - sinceMillis > Pace.RECOVERY_MILLIS;
+        if (pace.failure() != null && !hasRecovered && nowMillis - pace.failingSinceMillis() >= millis) {
+            return "it keeps failing for '" + key + "': " + pace.failure();
+        }
+        return phase == Phase.WAITING && nowMillis - sinceMillis >= millis
+                ? "'" + key + "' waits for a thread, since other work blocks all of them"
+                : null;
+    }
+
+    private final class WorkSubscriber extends BaseSubscriber<Object> {
+
+        @Override
+        protected void hookOnComplete() {
+            end(null);
+        }
+
+        @Override
+        protected void hookOnError(Throwable failure) {
+            end(failure);
+        }
     }
 }

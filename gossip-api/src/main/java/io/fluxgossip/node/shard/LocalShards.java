@@ -5,7 +5,6 @@ import io.fluxgossip.Singleton;
 import io.fluxgossip.View;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Durations;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.node.view.LocalView;
 import java.time.Duration;
@@ -20,45 +19,47 @@ import reactor.core.publisher.Mono;
 /** The implementation of {@link Shards}: the settings from which each subscription creates a {@link Candidate}. */
 record LocalShards(Candidates candidates, Candidate.Settings settings) implements Shards {
 
-    /** The only group of the active candidates. */
+    /** The only group of the candidates. */
     private static final String ALL = "all";
 
     @Override
     public LocalShards atLeast(int count) {
-        return new LocalShards(candidates, new Candidate.Settings(settings.name(), count, settings.stopLimit()));
+        return new LocalShards(
+                candidates,
+                new Candidate.Settings(settings.name(), settings.isSingleton(), count, settings.stopLimit()));
     }
 
     @Override
     public LocalShards stopWithin(Duration limit) {
         return new LocalShards(
-                candidates, new Candidate.Settings(settings.name(), settings.atLeast(), Durations.bounded(limit)));
+                candidates,
+                new Candidate.Settings(
+                        settings.name(), settings.isSingleton(), settings.atLeast(), Durations.bounded(limit)));
     }
 
     @Override
     public <K, V> Mono<Void> run(View<K, V> rows, Work<? super K, ? super V> work) {
         Objects.requireNonNull(work, "work");
         LocalView<K, V> view = LocalView.from(rows);
-        return candidates.run(settings, view.rows(), key -> hash(view.encodeKey(key)), work);
-    }
-
-    private long hash(Bytes key) {
-        return Hashing.hash(Hashing.hash(settings.name()), key.longHash());
+        return candidates.run(settings, view.rows(), key -> settings.hash(view.encodeKey(key)), work);
     }
 
     @Override
     public <K> View<K, String> holders(View<K, ?> rows) {
         LocalView<K, ?> view = LocalView.from(rows);
-        View<String, Map<String, String>> active = candidates
+        View<String, Map<String, Assignment.Seat>> seats = candidates
                 .topicOf(settings.name())
                 .view()
-                .<String>mapValues((id, entry) -> entry.isActive() ? entry.member() : null)
-                .groupBy((id, member) -> ALL);
-        return view.<Long>mapValues((key, value) -> hash(view.encodeKey(key)))
-                .join(active, (key, hash) -> ALL, this::holderOf);
+                .<Assignment.Seat>mapValues((id, entry) -> entry.seat())
+                .groupBy((id, seat) -> ALL);
+        return view.<Long>mapValues((key, value) -> settings.hash(view.encodeKey(key)))
+                .join(seats, (key, hash) -> ALL, this::holderOf);
     }
 
-    private @Nullable String holderOf(long rowHash, Map<String, String> members) {
-        return members.get(new Assignment(members, settings.atLeast()).holderOf(rowHash));
+    private @Nullable String holderOf(long rowHash, Map<String, Assignment.Seat> seats) {
+        Assignment assignment = new Assignment(seats, settings.atLeast());
+        String id = assignment.hasEnough() ? assignment.preferredFor(rowHash) : null;
+        return id == null ? null : Objects.requireNonNull(seats.get(id)).member();
     }
 
     /** Returns these settings for one row, whose key and value are the name. */
@@ -81,7 +82,7 @@ record LocalShards(Candidates candidates, Candidate.Settings settings) implement
                                 Rows.<String, String>empty().with(settings.name(), settings.name()))
                         .concatWith(Flux.never());
                 return candidates.run(
-                        settings, row, key -> hash(Bytes.utf8(key)), (key, value, stop) -> work.apply(stop));
+                        settings, row, key -> settings.hash(Bytes.utf8(key)), (key, value, stop) -> work.apply(stop));
             }
         };
     }

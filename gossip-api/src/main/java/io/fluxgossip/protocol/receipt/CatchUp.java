@@ -118,7 +118,7 @@ final class CatchUp implements PeerState.Listener {
     private boolean isConclusive(PeerState state) {
         Fingerprint compared = state.request() instanceof DigestRequest.Compare compare ? compare.fingerprint() : null;
         return isInbound
-                ? compared != null || !replica.hasRefusedWrites()
+                ? state.askedMillis() >= startMillis && (compared != null || !replica.hasRefusedWrites())
                 : state.digest() != null || state.askedMillis() > startMillis || startFingerprint.equals(compared);
     }
 

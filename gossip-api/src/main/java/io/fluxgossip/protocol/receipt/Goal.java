@@ -6,6 +6,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,28 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
     /** This node holds what the connected members hold. They are asked only after {@code askAfterMillis}. */
     public static Goal readiness(String topic, long askAfterMillis) {
         return new Goal(topic, (wait, open) -> new Readiness(wait, open, askAfterMillis));
+    }
+
+    /** This node fetches what some members hold, in any mode. Members that are not alive are not waited for. */
+    public static Goal catchUp(String topic, Set<NodeId> members) {
+        return new Goal(topic, (wait, open) -> {
+            CatchUp catchUp = new CatchUp(wait, open, Inquiry.WE_HOLD_MEMBERS);
+            return new Wait.Machine() {
+                @Override
+                public WaitStatus advance() {
+                    List<NodeId> alive = members.stream()
+                            .filter(wait.parts.roster::isAlive)
+                            .sorted()
+                            .toList();
+                    return catchUp.advance(alive, true) ? WaitStatus.MET : WaitStatus.ASKING;
+                }
+
+                @Override
+                public void close() {
+                    catchUp.close();
+                }
+            };
+        });
     }
 
     /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */

@@ -3,6 +3,7 @@ package io.fluxgossip.storm.features;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.storm.StormSeeds;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,12 +29,26 @@ import org.junit.jupiter.api.Test;
 class FeatureStormTest {
 
     private static final int SEEDS = 150;
+    private static final int SEEDS_OF_WORK = 60;
 
     @Test
     void mixedFeaturesKeepTheGuaranteesOfTheManual() {
+        run("storm of all features", SEEDS, Set.of(), Set.of());
+    }
+
+    @Test
+    void singletonsAndShardsKeepTheGuaranteesOfTheManual() {
+        run(
+                "storm of singletons and shards",
+                SEEDS_OF_WORK,
+                EnumSet.of(Feature.SHARDS, Feature.SINGLETON),
+                EnumSet.range(Feature.VALUES, Feature.EVENTS));
+    }
+
+    private static void run(String name, int inBuilds, Set<Feature> on, Set<Feature> off) {
         Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
         LongConsumer run = seed -> {
-            Plan plan = Plan.of(seed, features("storm.on"), features("storm.off"));
+            Plan plan = Plan.of(seed, features("storm.on", on), features("storm.off", off));
             Storm.run(plan, Storm.Phase.IDLE, line -> {}).forEach(violation -> {
                 String kind = violation.kind();
                 if (!kind.contains(System.getProperty("storm.kind", ""))) {
@@ -49,7 +64,7 @@ class FeatureStormTest {
         };
         String range = System.getProperty("storm.range");
         if (range == null) {
-            StormSeeds.each("storm of all features", SEEDS, run);
+            StormSeeds.each(name, inBuilds, run);
         } else {
             Stream.of(range.split(",", -1))
                     .map(part -> part.split("-", -1))
@@ -61,10 +76,10 @@ class FeatureStormTest {
         assertThat(failing.keySet()).as("kinds of violation").isEmpty();
     }
 
-    private static Set<Feature> features(String property) {
-        return Stream.of(System.getProperty(property, "").split(",", -1))
+    private static Set<Feature> features(String property, Set<Feature> always) {
+        Stream<Feature> named = Stream.of(System.getProperty(property, "").split(",", -1))
                 .filter(name -> !name.isEmpty())
-                .map(Feature::valueOf)
-                .collect(Collectors.toSet());
+                .map(Feature::valueOf);
+        return Stream.concat(always.stream(), named).collect(Collectors.toSet());
     }
 }

@@ -10,6 +10,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -28,6 +30,7 @@ final class WorkChecker implements Checker {
 
     private static final String SINGLETON = "mirror";
     private static final int STOP_WITHIN = 3_000;
+    private static final int LONGEST_BACKOFF = 30_000;
 
     private final World world;
     private final int atLeast;
@@ -40,7 +43,17 @@ final class WorkChecker implements Checker {
     /** All starts in their order, so that a check can ask for the reason of each. */
     private final List<Start> starts = new ArrayList<>();
 
-    private record Topics(Topic<String, String> rows, Topic<String, String> copy) {}
+    /** When each row was last written, and when each instance last became a candidate or withdrew. */
+    private final Map<Object, Long> changedAt = new HashMap<>();
+
+    /** The last time at which each instance was unknown to another one during a split. */
+    private final Map<Instance, Long> unlistedAt = new HashMap<>();
+
+    /** The last time at which some instance had fewer candidates than it needs. */
+    private long tooFewAt = -1;
+
+    /** @param cursors has a key for each start, which its work writes just before it ends */
+    private record Topics(Topic<String, String> rows, Topic<String, String> copy, Topic<String, String> cursors) {}
 
     /** How the work of a row behaves. The value of the row begins with it. */
     private enum Behaviour {
@@ -48,7 +61,8 @@ final class WorkChecker implements Checker {
         SLOW_TO_STOP,
         IGNORES_STOP,
         FAILS,
-        THROWS;
+        THROWS,
+        THROWS_ERROR;
 
         static Behaviour of(String value) {
             return valueOf(value.substring(0, value.indexOf(' ')));
@@ -63,6 +77,12 @@ final class WorkChecker implements Checker {
         final long at;
         long stoppedAt = -1;
         long endedAt = -1;
+
+        /** Whether the same work was running on this instance before. */
+        boolean isRestart;
+
+        @Nullable
+        String cursor;
 
         /** Whether the work completed, failed or was cancelled. */
         @Nullable
@@ -94,7 +114,7 @@ final class WorkChecker implements Checker {
     @Override
     public void open(Instance instance) {
         if (!instance.isObserver() && world.shouldOpen(instance, "rows")) {
-            topics.put(instance, new Topics(open(instance, "rows"), open(instance, "copy")));
+            topics.put(instance, new Topics(open(instance, "rows"), open(instance, "copy"), open(instance, "cursors")));
             becomeCandidate(instance);
         }
     }
@@ -111,9 +131,11 @@ final class WorkChecker implements Checker {
         Topics own = topics.get(instance);
         if (own != null && step.action() == Action.WRITE_ROW) {
             String key = "r" + step.target();
-            String value = Behaviour.values()[Math.max(0, step.amount() % 8 - 3)] + " " + step.amount();
+            changedAt.put(key, world.now());
+            String value = Behaviour.values()[Math.max(0, step.amount() % 9 - 3)] + " " + step.amount();
             (step.amount() < 12 ? own.rows.remove(key) : own.rows.put(key, value)).subscribe(null, refused -> {});
         } else if (own != null && step.action() == Action.TOGGLE_CANDIDATE) {
+            changedAt.put(instance, world.now());
             Optional.ofNullable(candidates.remove(instance))
                     .ifPresentOrElse(Disposable::dispose, () -> becomeCandidate(instance));
         }
@@ -122,7 +144,10 @@ final class WorkChecker implements Checker {
     private void becomeCandidate(Instance instance) {
         Topics own = Objects.requireNonNull(topics.get(instance));
         ready.remove(instance);
-        instance.node.ready().subscribe(null, closed -> {}, () -> ready.add(instance));
+        instance.node.ready().subscribe(null, closed -> {}, () -> {
+            ready.add(instance);
+            changedAt.put(instance, world.now());
+        });
         Mono<Void> shards = Mono.defer(() -> instance.node
                 .shards("shards")
                 .atLeast(atLeast)
@@ -132,7 +157,10 @@ final class WorkChecker implements Checker {
                 .singleton(SINGLETON)
                 .atLeast(atLeast)
                 .stopWithin(ofMillis(STOP_WITHIN))
-                .run(stop -> recorded(new Start(instance, SINGLETON, "", world.now()), stop, mirror(own, stop))));
+                .run(stop -> recorded(
+                        new Start(instance, SINGLETON, "", world.now()),
+                        stop,
+                        failsOn(instance) ? Mono.error(new IllegalStateException("no database")) : mirror(own, stop))));
         candidates.put(
                 instance,
                 Mono.when(
@@ -144,6 +172,14 @@ final class WorkChecker implements Checker {
                                         !instance.isUp() || world.plan.has(Feature.BUDGETS),
                                         "work: run fails",
                                         error::toString)));
+    }
+
+    private boolean failsOn(Instance instance) {
+        return !world.areFaultsOver() && hasFaultyDatabase(instance);
+    }
+
+    private boolean hasFaultyDatabase(Instance instance) {
+        return world.plan.choose("fails on " + instance.name, 5) == 0;
     }
 
     private boolean beginsWithBarrier() {
@@ -179,15 +215,31 @@ final class WorkChecker implements Checker {
                 end(start, SignalType.ON_ERROR);
                 throw failure;
             }
+            case THROWS_ERROR ->
+                Mono.fromRunnable(() -> {
+                    begin(start);
+                    end(start, SignalType.ON_ERROR);
+                    throw new NoClassDefFoundError("Driver");
+                });
         };
     }
 
     private Mono<?> recorded(Start start, Mono<Void> stop, Mono<?> work) {
         stop.subscribe(null, null, () -> start.stoppedAt = world.now());
         return work.doFirst(() -> begin(start))
+                .then(Mono.defer(() -> writeCursor(start)))
                 .doOnSuccess(result -> end(start, SignalType.ON_COMPLETE))
                 .doOnError(error -> end(start, SignalType.ON_ERROR))
                 .doOnCancel(() -> end(start, SignalType.CANCEL));
+    }
+
+    private Mono<?> writeCursor(Start start) {
+        String key = "start " + starts.indexOf(start);
+        return Objects.requireNonNull(topics.get(start.instance))
+                .cursors
+                .put(key, "")
+                .doOnNext(version -> start.cursor = key)
+                .onErrorComplete();
     }
 
     private void begin(Start start) {
@@ -201,7 +253,99 @@ final class WorkChecker implements Checker {
                     "work: runs twice",
                     () -> start + " while " + other);
         }
+        noteSplits();
+        starts.stream()
+                .filter(other -> other.row.equals(start.row))
+                .reduce((first, second) -> second)
+                .ifPresent(previous -> {
+                    start.isRestart = previous.instance.equals(start.instance) && previous.value.equals(start.value);
+                    world.check(
+                            hasReason(start, previous),
+                            "work: starts without a reason",
+                            () -> start + " after " + previous);
+                    checkPause(start, previous);
+                    checkCursor(start, previous);
+                });
         starts.add(start);
+    }
+
+    /** Looks for a row of the manual's table that explains why the work was ended and is started again. */
+    private boolean hasReason(Start start, Start previous) {
+        long since = previous.at - World.SPREAD - world.delays - world.clockJumps;
+        boolean hasLostCandidate = !previous.instance.isUp()
+                || previous.instance.isLeaving
+                || changedAt(previous.instance) >= since && !ready.contains(previous.instance)
+                || changedAt(previous.instance) >= previous.at
+                || !candidates.containsKey(previous.instance);
+        if (previous.end == SignalType.ON_ERROR
+                || changedAt(start.row) >= since
+                || !previous.value.equals(start.value)
+                || hasLostCandidate
+                || tooFewAt >= previous.at - World.TICK
+                || world.plan.has(Feature.BUDGETS)) {
+            return true;
+        }
+        // "A new instance among n takes about 1/n of the rows", but "no singleton that runs well".
+        boolean mayHaveMoved = !start.row.equals(SINGLETON)
+                && topics.keySet().stream()
+                        .anyMatch(other -> changedAt(other) >= since || unlistedAt(other) >= since && !start.isRestart);
+        // "Only work that may have run twice is restarted, once."
+        long splitSince = start.isRestart && previous.isRestart ? previous.at - World.TICK : since;
+        return mayHaveMoved || Math.max(unlistedAt(start.instance), unlistedAt(previous.instance)) >= splitSince;
+    }
+
+    private long changedAt(Object rowOrInstance) {
+        return changedAt.getOrDefault(rowOrInstance, Long.MIN_VALUE);
+    }
+
+    private long unlistedAt(Instance instance) {
+        return unlistedAt.getOrDefault(instance, Long.MIN_VALUE);
+    }
+
+    private void noteSplits() {
+        List<Instance> members = world.members();
+        for (Instance instance : members) {
+            long listed = readyCandidates().stream()
+                    .filter(other -> !other.isLeaving
+                            && (other.equals(instance) || instance.hasListed(other, world.now() - World.TICK)))
+                    .count();
+            tooFewAt = atLeast > 1 && listed < atLeast ? world.now() : tooFewAt;
+            members.stream()
+                    .filter(other -> !other.equals(instance) && world.wasSplitLately())
+                    .forEach(other -> unlistedAt.merge(
+                            instance,
+                            other.listedSince.getOrDefault(instance.node.id().life(), world.now()),
+                            Math::max));
+        }
+    }
+
+    /** "Every restart on an instance waits 100 ms at least." */
+    private void checkPause(Start start, Start previous) {
+        world.check(
+                !start.instance.equals(previous.instance)
+                        || changedAt(start.instance) >= previous.at
+                        || start.at >= previous.endedAt + 100,
+                "work: restarts at once",
+                () -> start + " after " + previous);
+    }
+
+    /** "The successor holds what its predecessor has written before its work ended." */
+    private void checkCursor(Start start, Start previous) {
+        boolean isGraceful = previous.stoppedAt > world.disturbedAt + World.SPREAD
+                && !previous.instance.hasCrashed
+                && start.instance.startedAt < previous.endedAt
+                && !world.plan.has(Feature.BUDGETS)
+                && !world.plan.has(Feature.CLOCKS);
+        String cursor = previous.cursor;
+        world.check(
+                !isGraceful
+                        || cursor == null
+                        || Objects.requireNonNull(topics.get(start.instance))
+                                        .cursors
+                                        .get(cursor)
+                                != null,
+                "work: misses a write of its predecessor",
+                () -> start + " after " + previous);
     }
 
     private void end(Start start, SignalType signal) {
@@ -225,6 +369,8 @@ final class WorkChecker implements Checker {
 
     @Override
     public void observe() {
+        noteSplits();
+        checkProgress();
         for (Start start : running()) {
             // "After 5 s (stopWithin) it is cancelled."
             long due = Math.max(start.stoppedAt, start.instance.pausedUntil) + STOP_WITHIN + World.TICK;
@@ -242,24 +388,34 @@ final class WorkChecker implements Checker {
         });
     }
 
-    /** Work that does not fail has to run within seconds after the members have found each other. */
-    @Override
-    public void probe() {
+    /** Work that does not fail has to run within seconds after the last change among members that know each other. */
+    private void checkProgress() {
         List<Instance> up = readyCandidates();
-        // Async mode takes "several intervals" for each step of a handover.
-        if (up.size() >= atLeast
-                && world.plan.has(Feature.SHARDS)
-                && !world.plan.has(Feature.MODES)
-                && !world.plan.has(Feature.BUDGETS)) {
-            Objects.requireNonNull(topics.get(up.get(0)))
-                    .rows
-                    .snapshot()
-                    .forEach((row, value) -> world.check(
-                            Behaviour.of(value).compareTo(Behaviour.FAILS) >= 0
-                                    || running().stream().anyMatch(start -> start.row.equals(row)),
-                            "work: starts late",
-                            () -> row + " is not among " + running()));
+        long lastChange = changedAt.values().stream().max(Long::compare).orElse(0L);
+        // A row needs "several intervals" in async mode, and its predecessor may take stopWithin.
+        long limit = world.plan.has(Feature.MODES) ? World.SPREAD : STOP_WITHIN + 5_000;
+        if (up.size() < atLeast
+                || world.plan.has(Feature.BUDGETS)
+                || Math.min(world.calmFor() + World.CATCH_UP, world.now() - lastChange) < limit + World.CATCH_UP) {
+            return;
         }
+        Set<String> due = new TreeSet<>();
+        if (world.plan.has(Feature.SHARDS)) {
+            Objects.requireNonNull(topics.get(up.get(0))).rows.snapshot().forEach((row, value) -> {
+                boolean mayPause = starts.stream()
+                        .anyMatch(start -> start.row.equals(row)
+                                && start.end == SignalType.ON_ERROR
+                                && start.endedAt > world.now() - LONGEST_BACKOFF - World.TICK);
+                if (!mayPause && Behaviour.of(value).compareTo(Behaviour.FAILS) < 0) {
+                    due.add(row);
+                }
+            });
+        }
+        if (world.plan.has(Feature.SINGLETON) && up.stream().noneMatch(this::hasFaultyDatabase)) {
+            due.add(SINGLETON);
+        }
+        running().forEach(start -> due.remove(start.row));
+        world.check(due.isEmpty(), "work: starts late", () -> due + " not among " + running());
     }
 
     @Override

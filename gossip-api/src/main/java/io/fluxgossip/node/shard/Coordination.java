@@ -1,0 +1,322 @@
+package io.fluxgossip.node.shard;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Hashing;
+import io.fluxgossip.node.shard.Candidacy.Phase;
+import io.fluxgossip.protocol.context.RecentMap;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from the entries of all candidates which rows one of them may start, and what its own entry says. It has no
+ * clock and no effects.
+ *
+ * <pre>
+ *           all members hold its entry          all others have yielded
+ * JOINING ─────────────────────────────► ASKING ───────────────────────► SETTLED ──► LEAVING
+ *                                         ▲  ▲───────────────────────────┘  │
+ *                                         │   too few, or a notice          │ its singleton keeps failing
+ *                                         └───────────── RESTING ◄──────────┘
+ * </pre>
+ *
+ * <p>Rows are assigned to a candidate as soon as it asks. Each other one stops these rows and <i>yields</i>: it lists
+ * the request, and those of the rows that are slow to stop. Only open requests are listed, so entries stay small.
+ *
+ * <p>Invariant: a candidate starts no row for which one that it knows is preferred, and none that another one lists. So
+ * a row runs twice only while a candidate does not see the entry of another. When that entry appears, the candidate
+ * sends a <i>notice</i>. The other one then stops its rows and asks again, so it restarts them once, after all other
+ * runs have ended.
+ */
+final class Coordination {
+
+    /** Time for which a candidate that all have yielded to waits until they also know the same candidates. */
+    static final long AGREEMENT_MILLIS = 10_000;
+
+    /** Time for which a candidate whose singleton keeps failing leaves it to the others. */
+    private static final long REST_MILLIS = 60_000;
+
+    private static final int MAX_REMEMBERED = 4_096;
+    private static final long NEVER = Long.MAX_VALUE / 2;
+
+    private final String id;
+    private final String member;
+    private final Candidate.Settings settings;
+
+    private Phase phase = Phase.JOINING;
+    private int round;
+    private long claim;
+    private int overlaps;
+    private Map<String, Candidacy> others = Map.of();
+    private Assignment assignment;
+    private boolean mayStart;
+
+    /** The candidates whose entries have vanished. */
+    private final Map<String, Absence> absences = new RecentMap<>(MAX_REMEMBERED);
+
+    /** The rounds of the candidates that are sent a notice. */
+    private final Map<String, Integer> notices = new RecentMap<>(MAX_REMEMBERED);
+
+    /** The members that have ended work since this candidate has last caught up with them. */
+    private final Set<String> predecessors = Collections.newSetFromMap(new RecentMap<>(MAX_REMEMBERED));
+
+    /** Number of updates so far, and that of the last one after which rows could be started. */
+    private long updates;
+
+    private long lastUpdateWithWork;
+    private long latestClaim;
+    private long allYieldedMillis = NEVER;
+    private long restedMillis;
+    private boolean hasRunWork;
+    private boolean hasPlainOverlap;
+
+    private record Absence(long sinceUpdate, int overlaps) {}
+
+    Coordination(String id, String member, Candidate.Settings settings) {
+        this.id = id;
+        this.member = member;
+        this.settings = settings;
+        this.assignment = new Assignment(Map.of(), settings.atLeast());
+    }
+
+    /**
+     * Reads the newest entries, and moves on to the next phase if that is due.
+     *
+     * @param isKnownToAll whether all members hold the entry of this candidate, and it holds theirs
+     * @param isTrusted tests whether a member is alive and not suspected. The smaller side of a partition finds the
+     *     others failed one by one, and must not take over their rows meanwhile
+     */
+    void update(Map<String, Candidacy> entries, boolean isKnownToAll, Predicate<String> isTrusted, long nowMillis) {
+        updates++;
+        boolean mustRestart = read(entries) && phase.isActive();
+        boolean isRestOver = phase == Phase.RESTING && (nowMillis - restedMillis >= REST_MILLIS || !hasActiveOther());
+        boolean hasLostOthers = phase == Phase.SETTLED && !assign().hasEnough();
+        if (mustRestart || isRestOver || hasLostOthers || (phase == Phase.JOINING && isKnownToAll)) {
+            phase = Phase.ASKING;
+            round++;
+            allYieldedMillis = NEVER;
+        }
+        assignment = assign();
+        if (phase == Phase.ASKING && assignment.hasEnough() && isRequestGranted(nowMillis)) {
+            phase = Phase.SETTLED;
+            if (!settings.isSingleton() || round > 1) {
+                others.values().forEach(other -> predecessors.add(other.member()));
+            }
+        }
+        mayStart = phase == Phase.SETTLED && assignment.count(isTrusted) >= settings.atLeast();
+        lastUpdateWithWork = mayStart ? updates : lastUpdateWithWork;
+    }
+
+    private Assignment assign() {
+        Map<String, Assignment.Seat> seats = new HashMap<>();
+        others.forEach((otherId, other) -> seats.put(otherId, other.seat()));
+        seats.put(id, new Assignment.Seat(member, phase.isActive(), phase == Phase.RESTING, false, claim));
+        return new Assignment(seats, settings.atLeast());
+    }
+
+    /** Returns whether this candidate has to stop its rows and ask again. */
+    private boolean read(Map<String, Candidacy> entries) {
+        Map<String, Candidacy> before = others;
+        others = new TreeMap<>(entries);
+        others.remove(id);
+        before.forEach((otherId, last) -> {
+            if (!others.containsKey(otherId)) {
+                absences.put(otherId, new Absence(updates, last.overlaps()));
+                predecessors.add(last.member());
+            }
+        });
+        boolean mustAsk = false;
+        for (Map.Entry<String, Candidacy> entry : others.entrySet()) {
+            Candidacy other = entry.getValue();
+            Candidacy last = before.get(entry.getKey());
+            mustAsk |= last == null ? onAppeared(entry.getKey(), other) : onChanged(entry.getKey(), last, other);
+            mustAsk |= other.notices().contains(Candidacy.request(id, round));
+            latestClaim = Math.max(latestClaim, other.claim());
+        }
+        return mustAsk;
+    }
+
+    /** An entry that returns may be outdated, so an answer in it does not count. */
+    private boolean onAppeared(String otherId, Candidacy other) {
+        Absence absence = absences.remove(otherId);
+        boolean isUnaware = other.phase() == Phase.SETTLED && !other.yieldedTo().contains(id);
+        boolean mayHaveRunItsRows =
+                absence == null ? hasRunWork && isUnaware : lastUpdateWithWork >= absence.sinceUpdate;
+        if (other.isPlain()) {
+            hasPlainOverlap |= mayHaveRunItsRows;
+            predecessors.add(other.member());
+        } else if (mayHaveRunItsRows) {
+            notices.put(otherId, other.round());
+        }
+        boolean hasCountedOverlap = hasRunWork && other.overlaps() > (absence == null ? 0 : absence.overlaps);
+        return (absence != null && phase == Phase.ASKING)
+                || (other.isPlain() && (mayHaveRunItsRows || hasCountedOverlap));
+    }
+
+    /** A notice has had its effect when its candidate asks again, but not if that one has settled by itself. */
+    private boolean onChanged(String otherId, Candidacy last, Candidacy other) {
+        if (notices.containsKey(otherId) && other.phase() == Phase.SETTLED) {
+            notices.put(otherId, other.round());
+        }
+        boolean mayHaveEndedWork = last.isPlain()
+                || !last.stopping().isEmpty()
+                || last.claim() != 0 && other.claim() == 0
+                || !other.phase().isActive() && last.phase().isActive();
+        if (mayHaveEndedWork && !other.equals(last)) {
+            predecessors.add(other.member());
+        }
+        if (other.phase() != Phase.SETTLED) {
+            notices.computeIfPresent(otherId, (same, itsRound) -> itsRound == other.round() ? itsRound : null);
+        }
+        return other.isPlain() && hasRunWork && other.overlaps() > last.overlaps();
+    }
+
+    /** When a partition heals, those that have yielded may know further candidates, which run some of the rows. */
+    private boolean isRequestGranted(long nowMillis) {
+        boolean haveAllYielded = others.values().stream().allMatch(other -> other.hasYieldedTo(id, round));
+        allYieldedMillis = haveAllYielded ? Math.min(allYieldedMillis, nowMillis) : NEVER;
+        long view = view();
+        return haveAllYielded
+                && (nowMillis - allYieldedMillis >= AGREEMENT_MILLIS
+                        || others.values().stream()
+                                .allMatch(other ->
+                                        other.isPlain() || other.phase() == Phase.LEAVING || other.view() == view));
+    }
+
+    private long view() {
+        return assignment.seats().entrySet().stream()
+                .filter(seat -> seat.getValue().isActive())
+                .mapToLong(seat -> Hashing.hash(seat.getKey()))
+                .sum();
+    }
+
+    private boolean hasActiveOther() {
+        return others.values().stream().anyMatch(other -> other.phase().isActive());
+    }
+
+    // Rows
+
+    Assignment assignment() {
+        return assignment;
+    }
+
+    /** Returns a number that rises whenever all rows have to stop. */
+    int round() {
+        return round;
+    }
+
+    boolean isOwn(long rowHash) {
+        return assignment.hasEnough() && id.equals(assignment.preferredFor(rowHash));
+    }
+
+    boolean mayStart() {
+        return mayStart;
+    }
+
+    /** Returns a member that may still run a row; empty if there is none. */
+    Optional<String> predecessorOf(long rowHash) {
+        return others.values().stream()
+                .filter(other -> other.mayStillRun(rowHash))
+                .map(Candidacy::member)
+                .findFirst();
+    }
+
+    /** Records that work is started, and returns the members whose writes it has to wait for. */
+    Set<String> onStart(long clockMillis) {
+        hasRunWork = true;
+        if (settings.isSingleton() && claim == 0) {
+            claim = Math.max(clockMillis, latestClaim + 1);
+        }
+        Set<String> members = Set.copyOf(predecessors);
+        predecessors.clear();
+        return members;
+    }
+
+    /** Leaves a singleton to the others after a failure, unless there are none or this has been done for it. */
+    void offer(long failedMillis, long nowMillis) {
+        if (phase == Phase.SETTLED
+                && failedMillis > restedMillis
+                && hasActiveOther()
+                && !assignment.hasPlainCandidate()) {
+            phase = Phase.RESTING;
+            restedMillis = nowMillis;
+        }
+    }
+
+    /** Lets the others start the rows that have ended. Returns false if a plain candidate would start all of them. */
+    boolean leave() {
+        phase = assignment.hasPlainCandidate() ? phase : Phase.LEAVING;
+        return phase == Phase.LEAVING;
+    }
+
+    // The own entry
+
+    /**
+     * Returns the entry of this candidate.
+     *
+     * @param stopping the hashes of the rows that still run here, although they do not belong to this candidate
+     */
+    Candidacy entry(List<Long> stopping) {
+        if (stopping.isEmpty()) {
+            overlaps += hasPlainOverlap ? 1 : 0; // Plain candidates restart when they see this.
+            hasPlainOverlap = false;
+            boolean isPreferred = id.equals(assignment.preferredFor(settings.hash(Bytes.utf8(settings.name()))));
+            claim = isPreferred ? claim : 0;
+        }
+        Set<String> yieldedTo = new HashSet<>();
+        Set<String> noticed = new HashSet<>();
+        others.forEach((otherId, other) -> {
+            if (other.isPlain()) {
+                if (other.phase().isActive()
+                        && stopping.stream().noneMatch(hash -> assignment.outranks(otherId, id, hash))) {
+                    yieldedTo.add(otherId);
+                }
+            } else if (other.phase() == Phase.ASKING && phase != Phase.LEAVING) {
+                yieldedTo.add(Candidacy.request(otherId, other.round()));
+            }
+            Integer itsRound = notices.get(otherId);
+            if (itsRound != null) {
+                noticed.add(Candidacy.request(otherId, itsRound));
+            }
+        });
+        Set<Integer> rows = stopping.stream().map(Long::intValue).collect(Collectors.toSet());
+        return new Candidacy(
+                member,
+                phase,
+                false,
+                overlaps,
+                round,
+                yieldedTo.isEmpty() ? 0 : view(),
+                claim,
+                yieldedTo,
+                noticed,
+                rows);
+    }
+
+    /** Returns why this candidate starts no row, for the log; null if it does, or leaves that to others. */
+    @Nullable
+    String obstacle() {
+        if (phase == Phase.JOINING) {
+            return "some members have not confirmed that they know this candidate";
+        }
+        if (mayStart || !phase.isActive()) {
+            return null;
+        }
+        List<String> late = others.values().stream()
+                .filter(other -> !other.hasYieldedTo(id, round))
+                .map(Candidacy::member)
+                .limit(10)
+                .toList();
+        return phase == Phase.ASKING && assignment.hasEnough()
+                ? "these candidates have not handed it over: " + late
+                : "there are fewer than " + settings.atLeast() + " candidates (atLeast)";
+    }
+}

@@ -1,0 +1,59 @@
+package io.fluxgossip.node.shard;
+
+import io.fluxgossip.model.GossipException;
+import io.fluxgossip.node.loop.Backoff;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the last runs of a row on this node have ended, from which the pause before the next one follows.
+ *
+ * @param runs number of runs since the last long one, including that one
+ * @param failures how many of the last runs have failed in a row
+ * @param failure why the last run has failed; null if it has not
+ */
+record Pace(
+        int runs,
+        int failures,
+        long failingSinceMillis,
+        @Nullable String failure,
+        long startMillis,
+        long endMillis) {
+
+    static final Pace NONE = new Pace(0, 0, 0, null, 0, 0);
+
+    /** A failure after a run of this length counts as the first one. */
+    static final long RECOVERY_MILLIS = 30_000;
+
+    /** A row that changes this soon after its work has started was probably written by that work. */
+    private static final long OWN_CHANGE_MILLIS = 1_000;
+
+    /** Runs are forgotten when the row has not run here for this long. */
+    private static final long MEMORY_MILLIS = 300_000;
+
+    private static final Backoff BACKOFF = new Backoff(100, 30_000);
+
+    Pace afterRun(long start, long end, @Nullable Throwable cause) {
+        boolean isShort = end - start <= (cause == null ? OWN_CHANGE_MILLIS : RECOVERY_MILLIS);
+        Pace earlier = isShort && start - endMillis < MEMORY_MILLIS ? this : NONE;
+        return cause == null
+                ? new Pace(earlier.runs + 1, 0, 0, null, start, end)
+                : new Pace(
+                        earlier.runs + 1,
+                        earlier.failures + 1,
+                        earlier.failures == 0 ? end : earlier.failingSinceMillis,
+                        GossipException.reasonOf(cause),
+                        start,
+                        end);
+    }
+
+    /** A change by somebody else may have removed the cause of the short runs. */
+    Pace afterChange(long nowMillis) {
+        return runs > 0 && nowMillis - startMillis > OWN_CHANGE_MILLIS
+                ? new Pace(1, 0, 0, null, startMillis, endMillis)
+                : this;
+    }
+
+    long pauseMillis(long nowMillis) {
+        return runs == 0 ? 0 : Math.max(0, endMillis + BACKOFF.millis(runs - 1) - nowMillis);
+    }
+}
