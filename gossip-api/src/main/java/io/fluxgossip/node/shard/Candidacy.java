@@ -4,8 +4,6 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.model.Bytes;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,8 +23,7 @@ import java.util.stream.Stream;
  * @param view a hash of the active candidates that it knows; 0 while it has no request to answer
  * @param claim when it has started a singleton, which it keeps until it sets this to 0 again
  * @param yieldedTo the requests that it has answered, and the ids of the plain candidates whose rows it does not run
- * @param notices the last requests of the candidates whose rows it may have run while those ran them too
- * @param stopping the lower halves of the hashes of the rows that it still runs, although they belong to others
+ * @param marks its {@linkplain #notice notices} and the rows that are {@linkplain #stopping stopping}
  */
 record Candidacy(
         String member,
@@ -37,8 +34,7 @@ record Candidacy(
         long view,
         long claim,
         Set<String> yieldedTo,
-        Set<String> notices,
-        Set<Integer> stopping) {
+        Set<String> marks) {
 
     /** The name of a topic has 255 bytes at most, including the prefix. */
     static final int MAX_NAME_BYTES = 248;
@@ -70,17 +66,27 @@ record Candidacy(
         return id + "." + round;
     }
 
+    /** Returns the mark for a candidate whose rows this one may have run while that one ran them too. */
+    static String notice(String id, int round) {
+        return "!" + request(id, round);
+    }
+
+    /** Returns the mark for a row that this candidate still runs, although it belongs to another one. */
+    static String stopping(long rowHash) {
+        return "#" + Integer.toHexString((int) rowHash);
+    }
+
     /** Whether this candidate starts none of the rows of another one, and lists all of them that it still runs. */
     boolean hasYieldedTo(String id, int itsRound) {
         return phase == Phase.LEAVING || yieldedTo.contains(isPlain ? id : request(id, itsRound));
     }
 
     boolean mayStillRun(long rowHash) {
-        return claim != 0 || stopping.contains((int) rowHash);
+        return claim != 0 || (!marks.isEmpty() && marks.contains(stopping(rowHash)));
     }
 
     Candidacy withoutAnswers() {
-        return new Candidacy(member, phase, isPlain, overlaps, round, 0, claim, Set.of(), notices, stopping);
+        return new Candidacy(member, phase, isPlain, overlaps, round, 0, claim, Set.of(), marks);
     }
 
     Assignment.Seat seat() {
@@ -90,37 +96,31 @@ record Candidacy(
     private Bytes encode() {
         Set<String> items = new TreeSet<>(yieldedTo);
         items.add("~" + phase + ":" + round + ":" + Long.toHexString(view) + ":" + claim);
-        notices.forEach(request -> items.add("!" + request));
-        stopping.forEach(hash -> items.add("#" + Integer.toHexString(hash)));
+        items.addAll(marks);
         String state = phase.isActive() ? "active" : "joining";
         return Bytes.utf8(String.join(" ", state, Integer.toString(overlaps), String.join(",", items), member));
     }
 
     private static Candidacy decode(Bytes bytes) {
         String[] fields = bytes.toUtf8().split(" ", 4);
-        List<String> items = List.of(fields[2].split(",", -1));
-        Optional<String> extension = withPrefix(items, "~").findFirst();
-        String[] parts = extension
-                .orElse(fields[0].equals("active") ? "SETTLED:0:0:0" : "JOINING:0:0:0")
-                .split(":", -1);
+        String plain = fields[0].equals("active") ? "~SETTLED:0:0:0" : "~JOINING:0:0:0";
+        Set<String> extension = itemsOf(fields[2], "~");
+        String[] parts = extension.stream().findFirst().orElse(plain).split("[~:]", -1);
         return new Candidacy(
                 fields[3],
-                Phase.valueOf(parts[0]),
+                Phase.valueOf(parts[1]),
                 extension.isEmpty(),
                 Integer.parseInt(fields[1]),
-                Integer.parseInt(parts[1]),
-                Long.parseUnsignedLong(parts[2], 16),
-                Long.parseLong(parts[3]),
-                items.stream()
-                        .filter(item -> !item.isEmpty() && Character.isLetterOrDigit(item.charAt(0)))
-                        .collect(Collectors.toSet()),
-                withPrefix(items, "!").collect(Collectors.toSet()),
-                withPrefix(items, "#")
-                        .map(hash -> Integer.parseUnsignedInt(hash, 16))
-                        .collect(Collectors.toSet()));
+                Integer.parseInt(parts[2]),
+                Long.parseUnsignedLong(parts[3], 16),
+                Long.parseLong(parts[4]),
+                itemsOf(fields[2], "0123456789abcdef"),
+                itemsOf(fields[2], "!#"));
     }
 
-    private static Stream<String> withPrefix(List<String> items, String prefix) {
-        return items.stream().filter(item -> item.startsWith(prefix)).map(item -> item.substring(prefix.length()));
+    private static Set<String> itemsOf(String list, String initials) {
+        return Stream.of(list.split(",", -1))
+                .filter(item -> !item.isEmpty() && initials.indexOf(item.charAt(0)) >= 0)
+                .collect(Collectors.toSet());
     }
 }

@@ -4,7 +4,6 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Shards;
-import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.GossipException;
@@ -15,17 +14,12 @@ import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.stream.Rows;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -46,7 +40,6 @@ import reactor.util.context.Context;
 final class Candidate<K, V> {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
-    private static final long WRITE_RETRY_MILLIS = 1_000;
 
     /** Time that rows have to stop before the entry lists them, and the shortest time between two such lists. */
     private static final long LIST_AFTER_MILLIS = 250;
@@ -65,7 +58,7 @@ final class Candidate<K, V> {
 
     private final Candidates node;
     private final Loop loop;
-    private final Settings settings;
+    final Settings settings;
     private final Topic<String, Candidacy> topic;
     private final String id;
     private final Coordination coordination;
@@ -78,21 +71,23 @@ final class Candidate<K, V> {
 
     // Inputs
     private volatile @Nullable Rows<K, V> newestRows;
-    private volatile @Nullable Map<String, Candidacy> newestEntries;
-    private volatile @Nullable Map<String, Candidacy> entriesAfterBarrier;
-    private final Queue<K> endedKeys = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean haveEntriesChanged = new AtomicBoolean(true);
+    private volatile boolean isKnownToAll;
+
     private volatile boolean isWithdrawing;
     private volatile boolean mustCancel;
     private volatile @Nullable Throwable failure;
 
     /** The entry that was written last; null if none was, or if that write has failed. */
-    private volatile @Nullable Candidacy written;
+    private @Nullable Candidacy written;
 
     /** Why the last write was refused; null if it was not. */
     private volatile @Nullable String refusal;
 
-    private final AtomicInteger runningCount = new AtomicInteger();
+    final AtomicInteger runningCount = new AtomicInteger();
     private final AtomicBoolean isBarrierRequested = new AtomicBoolean();
+
+    private Map<String, Candidacy> entries = Map.of();
 
     /** When the rows that are stopping may be listed; null while there are none. */
     private @Nullable Long listMillis;
@@ -134,21 +129,18 @@ final class Candidate<K, V> {
         this.settings = settings;
         this.topic = node.topicOf(settings.name());
         this.id = id;
+        this.log =
+                new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), describe(line)));
         this.coordination = new Coordination(id, loop.id().name(), settings);
         this.jobs = new Jobs<>(
-                new Job.Shared<>(loop, node.threads, work, context, runningCount, this::onEnd),
+                new Job.Shared<>(
+                        loop, node.threads, work, context, settings.stopLimit(), log, runningCount, this::onEnd),
                 coordination,
                 hashOfKey,
-                members -> node.catchUp(members, settings.stopLimit(), log()),
-                this::stop);
+                members -> node.catchUp(members, settings.stopLimit(), log::write));
         this.task = loop.delivery().task(node.threads.candidates(), this::step);
-        this.log =
-                new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), line));
-        this.unhinderedMillis = loop.now();
-    }
 
-    private Consumer<String> log() {
-        return line -> log.write(describe(line));
+        this.unhinderedMillis = loop.now();
     }
 
     private String describe(String event) {
@@ -158,36 +150,16 @@ final class Candidate<K, V> {
     void start(Flux<Rows<K, V>> states, Runnable onWithdrawn) {
         whenWithdrawn().onErrorComplete().subscribe(null, null, onWithdrawn);
         follow(states.doOnNext(state -> newestRows = state));
-        follow(entries().doOnNext(state -> newestEntries = state));
-        if (settings.atLeast() > 1) {
-            follow(node.members.revisions().contextWrite(GossipNode.INLINE));
-        }
+        // Entries are followed inline, since work may block all threads for subscribers.
+        follow(topic.changes().doOnNext(change -> haveEntriesChanged.set(true)).contextWrite(GossipNode.INLINE));
+        follow(node.members.revisions().contextWrite(GossipNode.INLINE));
         task.request();
-    }
-
-    /** The entries arrive inline, since work may block all threads for subscribers. */
-    private Flux<? extends Map<String, Candidacy>> entries() {
-        return topic.states().map(Snapshot::entries).contextWrite(GossipNode.INLINE);
     }
 
     private void follow(Flux<?> input) {
         Disposable subscription = input.subscribe(element -> task.request(), this::fail, this::withdraw);
         if (!subscriptions.add(subscription)) {
             subscription.dispose();
-        }
-    }
-
-    /**
-     * Waits until all members hold the entry and this node holds all of theirs, and then reads the entries from there
-     * on.
-     */
-    private void awaitBarrierOnce() {
-        if (!isBarrierRequested.getAndSet(true)) {
-            follow(topic.converged(Ack.holders().orAlone())
-                    .next()
-                    .onErrorComplete()
-                    .flatMapMany(confirmed -> entries())
-                    .doOnNext(state -> entriesAfterBarrier = state));
         }
     }
 
@@ -213,24 +185,12 @@ final class Candidate<K, V> {
         return withdrawn.asMono();
     }
 
-    String name() {
-        return settings.name();
-    }
-
-    int runningCount() {
-        return runningCount.get();
-    }
-
     /** Brings the jobs and the entry up to date with the inputs. Returns false, since it needs no further run. */
     private boolean step() {
-        Set<K> ended = new LinkedHashSet<>();
-        for (K key = endedKeys.poll(); key != null; key = endedKeys.poll()) {
-            ended.add(key);
-        }
         try {
             if (!isWithdrawing) {
-                advance(ended);
                 checkIfDue();
+                Optional.ofNullable(newestRows).ifPresent(this::advance);
             }
         } catch (Throwable unusableKey) {
             fail(unusableKey);
@@ -241,40 +201,31 @@ final class Candidate<K, V> {
         return false;
     }
 
-    private void advance(Set<K> ended) {
-        boolean isKnownToAll = entriesAfterBarrier != null;
-        Map<String, Candidacy> entries = isKnownToAll ? entriesAfterBarrier : newestEntries;
-        Rows<K, V> rows = newestRows;
-        if (entries != null && rows != null) {
-            if (settings.isSingleton()) {
-                jobs.findFailing(FAILURES_UNTIL_OFFER)
-                        .ifPresent(pace -> coordination.offer(pace.endMillis(), loop.now()));
-            }
-            coordination.update(entries, isKnownToAll, node::isTrusted, loop.now());
-            jobs.update(rows, ended);
-            writeEntry();
+    /** Reads the entries after the barrier's flag, so that they contain what the barrier has fetched. */
+    private void advance(Rows<K, V> rows) {
+        boolean hasPassedBarrier = isKnownToAll;
+        if (haveEntriesChanged.getAndSet(false) || coordination.round == 0) {
+            entries = topic.snapshot();
         }
+        if (settings.isSingleton()) {
+            jobs.findFailing(FAILURES_UNTIL_OFFER).ifPresent(pace -> coordination.offer(pace.endMillis(), loop.now()));
+        }
+        coordination.update(entries, hasPassedBarrier, node::isTrusted, loop.now());
+        jobs.update(rows);
+        writeEntry();
     }
 
     private void onEnd(Job<K, V> job, @Nullable Throwable cause) {
         if (cause != null && !loop.isClosed()) {
-            String line = describe(
-                    "has failed for '" + job.key + "', and is started again: " + GossipException.reasonOf(cause));
+            String line = "has failed for '" + job.key + "', and is started again: " + GossipException.reasonOf(cause);
             if (cause instanceof Error) {
-                log.write(line, text -> LOG.warn(loop.id().name() + ": " + text, cause));
+                log.write(line, text -> LOG.warn(loop.id().name() + ": " + describe(text), cause));
             } else {
                 log.write(line);
             }
         }
-        endedKeys.add(job.key);
+        jobs.endedKeys.add(job.key);
         task.request();
-    }
-
-    private void stop(Job<K, V> job) {
-        job.stop(
-                settings.stopLimit(),
-                () -> log.write(describe("is cancelled for '" + job.key + "', since it has not ended "
-                        + settings.stopLimit() + " after stop (stopWithin)")));
     }
 
     /** Answers that nobody needs any more cause no write. They go with the next one. */
@@ -292,7 +243,7 @@ final class Candidate<K, V> {
         Candidacy last = written;
         if (last == null || (!entry.equals(last) && !entry.equals(last.withoutAnswers()))) {
             written = entry;
-            topic.put(id, entry, Put.owned()).subscribe(version -> onWritten(), this::retryWrite);
+            topic.put(id, entry, Put.owned()).subscribe(version -> onWritten(), this::onRefused);
             if (listMillis != null) {
                 postponeList();
             }
@@ -304,29 +255,31 @@ final class Candidate<K, V> {
         loop.schedule(task::request, LIST_AFTER_MILLIS);
     }
 
+    /** After the first write, waits until all members hold the entry, and this node holds all of theirs. */
     private void onWritten() {
         refusal = null;
-        awaitBarrierOnce();
-    }
-
-    private void retryWrite(Throwable cause) {
-        if (!loop.isClosed()) {
-            refusal = "its entry cannot be written: " + GossipException.reasonOf(cause);
-            log.write(describe("waits, since " + refusal));
-            loop.schedule(
-                    () -> {
-                        written = null;
-                        task.request();
-                    },
-                    WRITE_RETRY_MILLIS);
+        if (!isBarrierRequested.getAndSet(true)) {
+            follow(topic.converged(Ack.holders().orAlone())
+                    .next()
+                    .onErrorComplete()
+                    .doOnNext(confirmed -> isKnownToAll = true)
+                    .concatWith(Mono.never()));
         }
     }
 
-    /** Reports why work has not run for a minute. */
+    private void onRefused(Throwable cause) {
+        if (!loop.isClosed()) {
+            refusal = "its entry cannot be written: " + GossipException.reasonOf(cause);
+            log.write("waits, since " + refusal);
+        }
+    }
+
+    /** Has a refused entry written again, and reports why work has not run for a minute. */
     private void checkIfDue() {
         long nowMillis = loop.now();
         if (nowMillis >= nextCheckMillis) {
             nextCheckMillis = nowMillis + CHECK_MILLIS;
+            written = refusal == null ? written : null;
             checkTimer.update(loop.schedule(task::request, CHECK_MILLIS));
             Optional<String> obstacle = newestRows == null
                     ? Optional.of("this node or the view of its rows is not ready")
@@ -336,7 +289,7 @@ final class Candidate<K, V> {
             unhinderedMillis = obstacle.isEmpty() ? nowMillis : unhinderedMillis;
             report(obstacle.filter(reason -> nowMillis - unhinderedMillis >= IDLE_MILLIS)
                     .or(() -> jobs.obstacle(IDLE_MILLIS))
-                    .map(reason -> describe("has not run for a minute: " + reason))
+                    .map(reason -> "has not run for a minute: " + reason)
                     .orElse(null));
         }
     }
@@ -347,7 +300,7 @@ final class Candidate<K, V> {
                 log.write(obstacle);
             }
             reportedObstacle = obstacle;
-            node.reportIdleWork(id, obstacle);
+            node.host.setIdleWork(id, obstacle == null ? null : describe(obstacle));
         }
     }
 
@@ -357,7 +310,7 @@ final class Candidate<K, V> {
         report(null);
         if (!areJobsStopping || mustCancel) {
             areJobsStopping = true;
-            jobs.endAll(mustCancel ? Job::cancel : this::stop);
+            jobs.endAll(mustCancel ? Job::cancel : Job::stop);
         }
         if (runningCount.get() > 0) {
             if (coordination.leave()) {
@@ -366,13 +319,10 @@ final class Candidate<K, V> {
         } else if (!isRemoved) {
             isRemoved = true;
             Throwable cause = failure;
-            topic.remove(id).onErrorComplete().subscribe(null, null, () -> {
-                if (cause == null) {
-                    withdrawn.complete();
-                } else {
-                    withdrawn.fail(cause);
-                }
-            });
+            topic.remove(id)
+                    .onErrorComplete()
+                    .then(cause == null ? Mono.empty() : Mono.error(cause))
+                    .subscribe(null, withdrawn::fail, withdrawn::complete);
         }
     }
 }

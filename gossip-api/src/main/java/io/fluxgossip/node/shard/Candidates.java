@@ -43,7 +43,7 @@ public final class Candidates {
     final Members members;
     final Job.Threads threads;
     private final GossipNode node;
-    private final Host host;
+    final Host host;
 
     private final Set<Candidate<?, ?>> running = ConcurrentHashMap.newKeySet();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -140,23 +140,19 @@ public final class Candidates {
                 .filter(Member::isPresent)
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        Runnable warn =
-                () -> log.accept("starts without the last writes of its predecessor after " + limit + " (stopWithin)");
+        String line = "starts without the last writes of its predecessor after " + limit + " (stopWithin)";
         return present.isEmpty() || limit.isZero()
                 ? Mono.empty()
                 : host.catchUp(Candidates::isOfApplication, present)
-                        .timeout(limit, Mono.fromRunnable(warn), loop.timers())
+                        .timeout(limit, Mono.fromRunnable(() -> log.accept(line)), loop.timers())
                         .onErrorComplete();
-    }
-
-    void reportIdleWork(String candidate, @Nullable String reason) {
-        host.setIdleWork(candidate, reason);
     }
 
     /** Returns for how many rows work is running, by name. */
     public Map<String, Integer> runningCounts() {
         Map<String, Integer> counts = new TreeMap<>();
-        running.forEach(candidate -> counts.merge(candidate.name(), candidate.runningCount(), Integer::sum));
+        running.forEach(
+                candidate -> counts.merge(candidate.settings.name(), candidate.runningCount.get(), Integer::sum));
         return Collections.unmodifiableMap(counts);
     }
 

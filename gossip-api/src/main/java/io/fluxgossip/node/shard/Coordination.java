@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class Coordination {
 
     /** Time for which a candidate that all have yielded to waits until they also know the same candidates. */
-    static final long AGREEMENT_MILLIS = 10_000;
+    private static final long AGREEMENT_MILLIS = 10_000;
 
     /** Time for which a candidate whose singleton keeps failing leaves it to the others. */
     private static final long REST_MILLIS = 60_000;
@@ -52,18 +53,21 @@ final class Coordination {
     private final Candidate.Settings settings;
 
     private Phase phase = Phase.JOINING;
-    private int round;
+
+    /** Rises whenever all rows have to stop. */
+    int round;
+
     private long claim;
     private int overlaps;
     private Map<String, Candidacy> others = Map.of();
-    private Assignment assignment;
-    private boolean mayStart;
+    Assignment assignment;
+    boolean mayStart;
 
     /** The candidates whose entries have vanished. */
     private final Map<String, Absence> absences = new RecentMap<>(MAX_REMEMBERED);
 
-    /** The rounds of the candidates that are sent a notice. */
-    private final Map<String, Integer> notices = new RecentMap<>(MAX_REMEMBERED);
+    /** The candidates that are sent a notice. */
+    private final Set<String> notices = Collections.newSetFromMap(new RecentMap<>(MAX_REMEMBERED));
 
     /** The members that have ended work since this candidate has last caught up with them. */
     private final Set<String> predecessors = Collections.newSetFromMap(new RecentMap<>(MAX_REMEMBERED));
@@ -78,7 +82,7 @@ final class Coordination {
     private boolean hasRunWork;
     private boolean hasPlainOverlap;
 
-    private record Absence(long sinceUpdate, int overlaps) {}
+    private record Absence(long since, int overlaps) {}
 
     Coordination(String id, String member, Candidate.Settings settings) {
         this.id = id;
@@ -138,7 +142,7 @@ final class Coordination {
             Candidacy other = entry.getValue();
             Candidacy last = before.get(entry.getKey());
             mustAsk |= last == null ? onAppeared(entry.getKey(), other) : onChanged(entry.getKey(), last, other);
-            mustAsk |= other.notices().contains(Candidacy.request(id, round));
+            mustAsk |= other.marks().contains(Candidacy.notice(id, round));
             latestClaim = Math.max(latestClaim, other.claim());
         }
         return mustAsk;
@@ -148,13 +152,12 @@ final class Coordination {
     private boolean onAppeared(String otherId, Candidacy other) {
         Absence absence = absences.remove(otherId);
         boolean isUnaware = other.phase() == Phase.SETTLED && !other.yieldedTo().contains(id);
-        boolean mayHaveRunItsRows =
-                absence == null ? hasRunWork && isUnaware : lastUpdateWithWork >= absence.sinceUpdate;
+        boolean mayHaveRunItsRows = absence == null ? hasRunWork && isUnaware : lastUpdateWithWork >= absence.since;
         if (other.isPlain()) {
             hasPlainOverlap |= mayHaveRunItsRows;
             predecessors.add(other.member());
         } else if (mayHaveRunItsRows) {
-            notices.put(otherId, other.round());
+            notices.add(otherId);
         }
         boolean hasCountedOverlap = hasRunWork && other.overlaps() > (absence == null ? 0 : absence.overlaps);
         return (absence != null && phase == Phase.ASKING)
@@ -163,19 +166,17 @@ final class Coordination {
 
     /** A notice has had its effect when its candidate asks again, but not if that one has settled by itself. */
     private boolean onChanged(String otherId, Candidacy last, Candidacy other) {
-        if (notices.containsKey(otherId) && other.phase() == Phase.SETTLED) {
-            notices.put(otherId, other.round());
+        if (other.phase() != Phase.SETTLED && other.round() != last.round()) {
+            notices.remove(otherId);
         }
         boolean mayHaveEndedWork = last.isPlain()
-                || !last.stopping().isEmpty()
-                || last.claim() != 0 && other.claim() == 0
-                || !other.phase().isActive() && last.phase().isActive();
+                || !last.marks().isEmpty()
+                || (last.claim() != 0 && other.claim() == 0)
+                || (!other.phase().isActive() && last.phase().isActive());
         if (mayHaveEndedWork && !other.equals(last)) {
             predecessors.add(other.member());
         }
-        if (other.phase() != Phase.SETTLED) {
-            notices.computeIfPresent(otherId, (same, itsRound) -> itsRound == other.round() ? itsRound : null);
-        }
+
         return other.isPlain() && hasRunWork && other.overlaps() > last.overlaps();
     }
 
@@ -184,11 +185,10 @@ final class Coordination {
         boolean haveAllYielded = others.values().stream().allMatch(other -> other.hasYieldedTo(id, round));
         allYieldedMillis = haveAllYielded ? Math.min(allYieldedMillis, nowMillis) : NEVER;
         long view = view();
-        return haveAllYielded
-                && (nowMillis - allYieldedMillis >= AGREEMENT_MILLIS
-                        || others.values().stream()
-                                .allMatch(other ->
-                                        other.isPlain() || other.phase() == Phase.LEAVING || other.view() == view));
+        Predicate<Candidacy> agrees =
+                other -> other.isPlain() || other.phase() == Phase.LEAVING || other.view() == view;
+        return nowMillis - allYieldedMillis >= AGREEMENT_MILLIS
+                || (haveAllYielded && others.values().stream().allMatch(agrees));
     }
 
     private long view() {
@@ -204,21 +204,8 @@ final class Coordination {
 
     // Rows
 
-    Assignment assignment() {
-        return assignment;
-    }
-
-    /** Returns a number that rises whenever all rows have to stop. */
-    int round() {
-        return round;
-    }
-
     boolean isOwn(long rowHash) {
         return assignment.hasEnough() && id.equals(assignment.preferredFor(rowHash));
-    }
-
-    boolean mayStart() {
-        return mayStart;
     }
 
     /** Returns a member that may still run a row; empty if there is none. */
@@ -242,10 +229,8 @@ final class Coordination {
 
     /** Leaves a singleton to the others after a failure, unless there are none or this has been done for it. */
     void offer(long failedMillis, long nowMillis) {
-        if (phase == Phase.SETTLED
-                && failedMillis > restedMillis
-                && hasActiveOther()
-                && !assignment.hasPlainCandidate()) {
+        boolean hasSuccessor = hasActiveOther() && !assignment.hasPlainCandidate();
+        if (phase == Phase.SETTLED && failedMillis > restedMillis && hasSuccessor) {
             phase = Phase.RESTING;
             restedMillis = nowMillis;
         }
@@ -272,51 +257,36 @@ final class Coordination {
             claim = isPreferred ? claim : 0;
         }
         Set<String> yieldedTo = new HashSet<>();
-        Set<String> noticed = new HashSet<>();
+        Set<String> marks = stopping.stream().map(Candidacy::stopping).collect(Collectors.toCollection(HashSet::new));
         others.forEach((otherId, other) -> {
-            if (other.isPlain()) {
-                if (other.phase().isActive()
-                        && stopping.stream().noneMatch(hash -> assignment.outranks(otherId, id, hash))) {
-                    yieldedTo.add(otherId);
-                }
+            boolean isPlainAndActive = other.isPlain() && other.phase().isActive();
+            if (isPlainAndActive && stopping.stream().noneMatch(hash -> assignment.outranks(otherId, id, hash))) {
+                yieldedTo.add(otherId);
             } else if (other.phase() == Phase.ASKING && phase != Phase.LEAVING) {
                 yieldedTo.add(Candidacy.request(otherId, other.round()));
             }
-            Integer itsRound = notices.get(otherId);
-            if (itsRound != null) {
-                noticed.add(Candidacy.request(otherId, itsRound));
+            if (notices.contains(otherId)) {
+                marks.add(Candidacy.notice(otherId, other.round()));
             }
         });
-        Set<Integer> rows = stopping.stream().map(Long::intValue).collect(Collectors.toSet());
-        return new Candidacy(
-                member,
-                phase,
-                false,
-                overlaps,
-                round,
-                yieldedTo.isEmpty() ? 0 : view(),
-                claim,
-                yieldedTo,
-                noticed,
-                rows);
+        long view = yieldedTo.isEmpty() ? 0 : view();
+        return new Candidacy(member, phase, false, overlaps, round, view, claim, yieldedTo, marks);
     }
 
     /** Returns why this candidate starts no row, for the log; null if it does, or leaves that to others. */
     @Nullable
     String obstacle() {
+        Stream<String> late = others.values().stream()
+                .filter(other -> !other.hasYieldedTo(id, round))
+                .map(Candidacy::member);
+        if (phase == Phase.ASKING && assignment.hasEnough()) {
+            return "these candidates have not handed it over: " + late.limit(10).toList();
+        }
         if (phase == Phase.JOINING) {
             return "some members have not confirmed that they know this candidate";
         }
-        if (mayStart || !phase.isActive()) {
-            return null;
-        }
-        List<String> late = others.values().stream()
-                .filter(other -> !other.hasYieldedTo(id, round))
-                .map(Candidacy::member)
-                .limit(10)
-                .toList();
-        return phase == Phase.ASKING && assignment.hasEnough()
-                ? "these candidates have not handed it over: " + late
+        return mayStart || !phase.isActive()
+                ? null
                 : "there are fewer than " + settings.atLeast() + " candidates (atLeast)";
     }
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.node.shard;
 import io.fluxgossip.Shards;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.loop.ThrottledLog;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.Exceptions;
-import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -43,6 +43,8 @@ final class Job<K, V> {
             Threads threads,
             Shards.Work<? super K, ? super V> work,
             Context context,
+            Duration stopLimit,
+            ThrottledLog log,
             AtomicInteger runningCount,
             BiConsumer<Job<K, V>, @Nullable Throwable> onEnd) {}
 
@@ -52,7 +54,7 @@ final class Job<K, V> {
     private final Shared<K, V> shared;
     private final OneTimeSignal stop = new OneTimeSignal();
     private final Disposable.Swap timer = Disposables.swap();
-    private final WorkSubscriber subscriber = new WorkSubscriber();
+    private final Disposable.Swap subscription = Disposables.swap();
 
     // Guarded by this object
     private Phase phase = Phase.WAITING;
@@ -91,7 +93,8 @@ final class Job<K, V> {
                                 shared.work.start(key, value, stop.asMono().publishOn(shared.threads.signals))))
                         .onErrorContinue(this::abortIfFatal, (failure, element) -> {})
                         .contextWrite(shared.context)
-                        .subscribe(subscriber);
+                        .doOnSubscribe(upstream -> subscription.update(upstream::cancel))
+                        .subscribe(null, this::end, () -> end(null));
             } catch (Throwable failure) {
                 abort(failure);
             }
@@ -117,7 +120,7 @@ final class Job<K, V> {
     }
 
     /** Signals the work to stop, and cancels it after the limit. Work that has not started never does. */
-    void stop(Duration limit, Runnable onLimit) {
+    void stop() {
         boolean isRunning;
         synchronized (this) {
             if (isStopping || phase == Phase.ENDED) {
@@ -128,17 +131,18 @@ final class Job<K, V> {
             phase = isRunning ? phase : Phase.ENDED;
         }
         if (isRunning) {
-            timer.update(shared.loop.schedule(
-                    () -> {
-                        onLimit.run();
-                        cancel();
-                    },
-                    limit.toMillis()));
+            timer.update(shared.loop.schedule(this::cancelLate, shared.stopLimit.toMillis()));
             stop.complete();
         } else {
             timer.dispose();
             shared.onEnd.accept(this, null);
         }
+    }
+
+    private void cancelLate() {
+        shared.log.write("is cancelled for '" + key + "', since it has not ended " + shared.stopLimit
+                + " after stop (stopWithin)");
+        cancel();
     }
 
     void cancel() {
@@ -147,7 +151,7 @@ final class Job<K, V> {
     }
 
     private void abort(@Nullable Throwable failure) {
-        shared.threads.signals.schedule(subscriber::dispose);
+        shared.threads.signals.schedule(subscription::dispose);
         end(failure);
     }
 
@@ -193,18 +197,5 @@ final class Job<K, V> {
         return phase == Phase.WAITING && nowMillis - sinceMillis >= millis
                 ? "'" + key + "' waits for a thread, since other work blocks all of them"
                 : null;
-    }
-
-    private final class WorkSubscriber extends BaseSubscriber<Object> {
-
-        @Override
-        protected void hookOnComplete() {
-            end(null);
-        }
-
-        @Override
-        protected void hookOnError(Throwable failure) {
-            end(failure);
-        }
     }
 }

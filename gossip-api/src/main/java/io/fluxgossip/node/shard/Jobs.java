@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -28,7 +30,6 @@ final class Jobs<K, V> {
     private final Coordination coordination;
     private final ToLongFunction<K> hashOfKey;
     private final Function<Set<String>, Mono<Void>> catchUp;
-    private final Consumer<Job<K, V>> stop;
 
     private final Map<K, Job<K, V>> jobs = new HashMap<>();
     private final Map<K, Pace> paces = new RecentMap<>(MAX_PACES);
@@ -38,6 +39,9 @@ final class Jobs<K, V> {
 
     /** The rows that belong to this candidate, but may not be started yet. */
     private final Set<K> blocked = new LinkedHashSet<>();
+
+    /** The keys whose jobs have ended since the last update. Any thread adds them. */
+    final Queue<K> endedKeys = new ConcurrentLinkedQueue<>();
 
     private Rows<K, V> rows = Rows.empty();
     private @Nullable Assignment assignment;
@@ -51,31 +55,30 @@ final class Jobs<K, V> {
             Job.Shared<K, V> shared,
             Coordination coordination,
             ToLongFunction<K> hashOfKey,
-            Function<Set<String>, Mono<Void>> catchUp,
-            Consumer<Job<K, V>> stop) {
+            Function<Set<String>, Mono<Void>> catchUp) {
         this.shared = shared;
         this.coordination = coordination;
         this.hashOfKey = hashOfKey;
         this.catchUp = catchUp;
-        this.stop = stop;
     }
 
     /**
-     * Stops and starts jobs according to the newest rows and assignment, and after the jobs of some keys have ended.
+     * Stops and starts jobs according to the newest rows and assignment, and after jobs have ended.
      */
-    void update(Rows<K, V> newest, Set<K> endedKeys) {
-        Set<K> affected = new LinkedHashSet<>(endedKeys);
+    void update(Rows<K, V> newest) {
+        Set<K> affected = new LinkedHashSet<>();
+        Stream.generate(endedKeys::poll).takeWhile(Objects::nonNull).forEach(affected::add);
         newest.forEachChangeSince(rows, (key, before, after) -> affected.add(key));
         rows = newest;
-        if (round != coordination.round()) {
-            round = coordination.round();
-            jobs.values().forEach(stop);
+        if (round != coordination.round) {
+            round = coordination.round;
+            jobs.values().forEach(Job::stop);
         }
-        if (!coordination.assignment().equals(assignment)) {
-            assignment = coordination.assignment();
+        if (!coordination.assignment.equals(assignment)) {
+            assignment = coordination.assignment;
             affected.addAll(rows.keySet());
             affected.addAll(jobs.keySet());
-        } else if (coordination.mayStart()) {
+        } else if (coordination.mayStart) {
             affected.addAll(blocked);
         }
         affected.forEach(this::reconcile);
@@ -91,7 +94,7 @@ final class Jobs<K, V> {
         blocked.remove(key);
         if (job != null && !job.hasEnded()) {
             if (!isOwn || !isSameRow) {
-                stop.accept(job);
+                job.stop();
             }
             if (isOwn) {
                 moving.remove(job);
@@ -104,20 +107,20 @@ final class Jobs<K, V> {
             Pace pace = job == null || isSameRow
                     ? last
                     : last.afterChange(shared.loop().now());
-            if (value != null && isOwn && mayStart(key, hash)) {
+            if (value != null
+                    && isOwn
+                    && coordination.mayStart
+                    && coordination.predecessorOf(hash).isEmpty()) {
                 start(new Job<>(shared, key, value, hash, pace));
-            } else if (pace.runs() > 0) {
+                return;
+            }
+            if (value != null && isOwn) {
+                blocked.add(key);
+            }
+            if (pace.runs() > 0) {
                 paces.put(key, pace);
             }
         }
-    }
-
-    private boolean mayStart(K key, long hash) {
-        if (coordination.mayStart() && coordination.predecessorOf(hash).isEmpty()) {
-            return true;
-        }
-        blocked.add(key);
-        return false;
     }
 
     private void start(Job<K, V> job) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.channels.Selector;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,20 +89,15 @@ class ThreadGrowthTest {
     @Test
     @Timeout(60)
     void tasksThatComputeGetFurtherThreadsOnlyIfTheyDoNotEnd() throws InterruptedException {
-        AtomicInteger computing = new AtomicInteger();
         Thread.onSpinWait(); // Linked here, since a task that waits for the class loader would count as blocked.
-        IntStream.range(0, BLOCKING)
-                .forEach(task -> threads.execute(() -> {
-                    computing.incrementAndGet(); // Waking the test would be native code.
-                    while (!hasEnded) {
-                        Thread.onSpinWait();
-                    }
-                }));
+        List<Computation> tasks =
+                Stream.generate(Computation::new).limit(BLOCKING).toList();
+        tasks.forEach(threads::execute);
 
         for (int check = 0; check < 200; check++) {
             Runnable next = checks.take();
             // A thread that is still starting the next one is in native code, and would count as blocked.
-            while (computing.get() < Math.max(PROCESSORS, threadCount.get())) {
+            while (tasks.stream().filter(task -> task.hasBegun).count() < Math.max(PROCESSORS, threadCount.get())) {
                 LockSupport.parkNanos(100_000);
             }
             next.run();
@@ -137,5 +134,19 @@ class ThreadGrowthTest {
         checks.take().run();
 
         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    /** Reports its start in a field, since semaphores and atomic variables use native code, which counts as blocked. */
+    private final class Computation implements Runnable {
+
+        private volatile boolean hasBegun;
+
+        @Override
+        public void run() {
+            hasBegun = true;
+            while (!hasEnded) {
+                Thread.onSpinWait();
+            }
+        }
     }
 }
