@@ -1,6 +1,7 @@
 package io.fluxgossip.compatibility.mixed;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +121,7 @@ class LargeClusterTest {
         wire.stopListening("hidden");
         time.advanceTimeBy(ofSeconds(60));
         long joinedMillis = time.now(TimeUnit.MILLISECONDS);
-        time.advanceTimeBy(ofSeconds(600));
+        time.advanceTimeBy(ofMinutes(10));
 
         assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.membersSince(joinedMillis)).hasSize(NODES));

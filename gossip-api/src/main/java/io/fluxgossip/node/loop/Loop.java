@@ -52,8 +52,6 @@ public final class Loop {
                     && frame.getClassName().endsWith("EventLoop")
                     && frame.getMethodName().equals("run"))));
 
-    private static final BooleanSupplier NEVER = () -> false;
-
     private final NodeId id;
     private final Scheduler timers;
     private final Delivery delivery;
@@ -354,7 +352,7 @@ public final class Loop {
 
     private void start(Call<?> call, int permits) {
         serialLoop.reserveStack();
-        if (!serialLoop.tryRunDirectly(call, permits == 0 ? NEVER : mayBlock)) {
+        if (!serialLoop.tryRunDirectly(call, permits == 0 ? () -> false : mayBlock)) {
             if (!waitingCalls.acquire(permits, mayBlock)) {
                 call.sink.error(WaitingCalls.overloadError("node " + id));
                 return;

@@ -69,6 +69,7 @@ public final class ChangeLog<K extends Comparable<K>, V> {
     }
 
     /** The changes from number {@code first} on. Slots are written once. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared or printed
     private record Window<K, V>(long first, KeyChange<K, V>[] slots) {
 
         KeyChange<K, V> get(long position) {
@@ -174,7 +175,7 @@ public final class ChangeLog<K extends Comparable<K>, V> {
     }
 
     private static long bytesOf(KeyChange<?, ?> change) {
-        return BYTES_PER_CHANGE + change.retainedBytes();
+        return (long) BYTES_PER_CHANGE + change.retainedBytes();
     }
 
     /**

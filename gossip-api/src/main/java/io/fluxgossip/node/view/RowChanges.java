@@ -39,6 +39,7 @@ final class RowChanges<K, V> {
      * Moves on to the input's present result, and reports those of some keys whose rows differ from the previous
      * result. It looks the keys up if that is cheaper than comparing the results.
      */
+    @SuppressWarnings("ReferenceEquality") // an input without changes returns the same object
     void advance(Query.Inputs inputs, Set<K> keys, Consumer<K> onChange) {
         Rows<K, V> earlier = rows;
         Rows<K, V> newest = inputs.rowsAt(inputIndex);

@@ -19,8 +19,10 @@ public interface KeyChange<K, V> {
     }
 
     static <K, V> KeyChange<K, V> of(K key, @Nullable V previous, @Nullable V entry) {
-        record Plain<K, V>(
-                K key, @Nullable V previous, @Nullable V entry) implements KeyChange<K, V> {}
         return new Plain<>(key, previous, entry);
     }
+
+    /** A change that no update of a replica stands behind. */
+    record Plain<K, V>(
+            K key, @Nullable V previous, @Nullable V entry) implements KeyChange<K, V> {}
 }

@@ -274,7 +274,7 @@ final class WorkChecker implements Checker {
         long since = previous.at - World.SPREAD - world.delays - world.clockJumps;
         boolean hasLostCandidate = !previous.instance.isUp()
                 || previous.instance.isLeaving
-                || changedAt(previous.instance) >= since && !ready.contains(previous.instance)
+                || (changedAt(previous.instance) >= since && !ready.contains(previous.instance))
                 || changedAt(previous.instance) >= previous.at
                 || !candidates.containsKey(previous.instance);
         if (previous.end == SignalType.ON_ERROR
@@ -288,7 +288,8 @@ final class WorkChecker implements Checker {
         // "A new instance among n takes about 1/n of the rows", but "no singleton that runs well".
         boolean mayHaveMoved = !start.row.equals(SINGLETON)
                 && topics.keySet().stream()
-                        .anyMatch(other -> changedAt(other) >= since || unlistedAt(other) >= since && !start.isRestart);
+                        .anyMatch(
+                                other -> changedAt(other) >= since || (unlistedAt(other) >= since && !start.isRestart));
         // "Only work that may have run twice is restarted, once."
         long splitSince = start.isRestart && previous.isRestart ? previous.at - World.TICK : since;
         return mayHaveMoved || Math.max(unlistedAt(start.instance), unlistedAt(previous.instance)) >= splitSince;
