@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegisterCells implements Cells {
 
-    static final RegisterCells EMPTY = new RegisterCells(List.of());
+    static final RegisterCells EMPTY = new RegisterCells(List.of(), Stream.empty());
 
     /**
      * Maximum number of dots in a context that a new write inherits from an old cell; a larger context is dropped.
@@ -39,7 +39,7 @@ final class RegisterCells implements Cells {
 
     private final List<RegisterCell> cells;
 
-    /** The writes that have been replaced: the union of the contexts of all cells. */
+    /** The writes that have been replaced: those in the contexts of all cells, and held cells that were in one. */
     private final CausalContext replaced;
 
     private final boolean isShown;
@@ -72,15 +72,25 @@ final class RegisterCells implements Cells {
         }
     }
 
-    private RegisterCells(List<RegisterCell> cells) {
+    private RegisterCells(List<RegisterCell> cells, Stream<Dot> replacedEarlier) {
         this.cells = cells;
-        this.replaced = CausalContext.of(cells.stream().flatMap(cell -> cell.context.stream()));
+        this.replaced =
+                CausalContext.of(Stream.concat(replacedEarlier, cells.stream().flatMap(cell -> cell.context.stream())));
         this.isShown = cells.stream().anyMatch(this::isSibling);
     }
 
+    /**
+     * A cell stays replaced when the one that has replaced it is deleted. That delete relies on a later cell, which a
+     * full node may have refused.
+     */
     @Override
     public RegisterCells with(Slot slot, Entry entry) {
-        return new RegisterCells(Cell.withEntry(cells, entry, RegisterCell::decode));
+        List<RegisterCell> next = Cell.withEntry(cells, entry, RegisterCell::decode);
+        return new RegisterCells(
+                next,
+                next.stream()
+                        .filter(cell -> !cell.entry.expires() && isReplaced(cell))
+                        .map(RegisterCell::dot));
     }
 
     @Override

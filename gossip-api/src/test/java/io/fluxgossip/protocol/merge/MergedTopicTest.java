@@ -400,6 +400,26 @@ class MergedTopicTest {
         assertThat(d.values()).containsExactly("3");
     }
 
+    /** As on a full node, which refuses the third write. */
+    @Test
+    void supersededValueDoesNotReappearWhenTheCellThatReplacedItIsDeletedFirst() {
+        Node a = new Node("a", MergeKind.REGISTER);
+        Node b = new Node("b", MergeKind.REGISTER);
+        Node c = new Node("c", MergeKind.REGISTER);
+        Node full = new Node("full", MergeKind.REGISTER);
+        Entry first = a.write(a.topic.put(KEY, Bytes.utf8("1")));
+        b.receive(first);
+        Entry second = b.write(b.topic.put(KEY, Bytes.utf8("2")));
+        full.receive(first, second);
+        c.receive(second);
+        b.receive(c.write(c.topic.put(KEY, Bytes.utf8("3"))));
+
+        full.receive(all(b.after(Duration.ofMinutes(1))));
+
+        assertThat(full.cells()).isOne();
+        assertThat(full.values()).isEmpty();
+    }
+
     @Test
     void writerDeletesItsSupersededCellOnceNoMemberIsAway() {
         Node a = new Node("a", MergeKind.REGISTER);
