@@ -403,6 +403,22 @@ class ShardsTest {
         assertThat(log).containsExactly("start " + healthy);
     }
 
+    @Test
+    void singletonWhoseAttemptsEachTimeOutAfterAMinuteMovesAfterTheFifth() {
+        cluster.node("n1")
+                .singleton("job")
+                .run(stop -> stop.timeout(ofSeconds(60), cluster.scheduler()))
+                .subscribe();
+        cluster.advance(ofSeconds(10));
+        GossipNode other = cluster.node("n2");
+        other.singleton("job").run(stop -> logged(other, stop)).subscribe();
+
+        cluster.advance(ofSeconds(280));
+        assertThat(log).isEmpty();
+        cluster.advance(ofSeconds(20));
+        assertThat(log).containsExactly("start n2");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void workThatWritesItsOwnRowIsRestartedWithABackoffThatAnotherWriterEnds(boolean removesItFirst) {

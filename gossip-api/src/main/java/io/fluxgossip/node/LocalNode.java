@@ -27,6 +27,7 @@ import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.shard.Candidates;
+import io.fluxgossip.node.shard.LocalShards;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
@@ -151,12 +152,12 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Singleton singleton(String name) {
-        return candidates.singleton(name);
+        return LocalShards.singleton(candidates, name);
     }
 
     @Override
     public Shards shards(String name) {
-        return candidates.shards(name);
+        return LocalShards.shards(candidates, name);
     }
 
     @Override

@@ -5,15 +5,12 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Shards;
 import io.fluxgossip.Topic;
-import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.GossipException;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.stream.Rows;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +55,7 @@ final class Candidate<K, V> {
 
     private final Candidates node;
     private final Loop loop;
-    final Settings settings;
+    final WorkSettings settings;
     private final Topic<String, Candidacy> topic;
     private final String id;
     private final Coordination coordination;
@@ -98,28 +95,9 @@ final class Candidate<K, V> {
     private boolean areJobsStopping;
     private boolean isRemoved;
 
-    /** The settings of {@link Shards}. */
-    record Settings(String name, boolean isSingleton, int atLeast, Duration stopLimit) {
-        Settings {
-            if (atLeast < 1) {
-                throw new IllegalArgumentException(
-                        "the number of candidates must be at least 1, was " + atLeast + " (atLeast)");
-            }
-            if (stopLimit.isNegative()) {
-                throw new IllegalArgumentException(
-                        "the time limit must not be negative, was " + stopLimit + " (stopWithin)");
-            }
-        }
-
-        /** Returns the hash of the row with this key. */
-        long hash(Bytes key) {
-            return Hashing.hash(Hashing.hash(name), key.longHash());
-        }
-    }
-
     Candidate(
             Candidates node,
-            Settings settings,
+            WorkSettings settings,
             String id,
             ToLongFunction<K> hashOfKey,
             Shards.Work<? super K, ? super V> work,
@@ -204,7 +182,7 @@ final class Candidate<K, V> {
     /** Reads the entries after the barrier's flag, so that they contain what the barrier has fetched. */
     private void advance(Rows<K, V> rows) {
         boolean hasPassedBarrier = isKnownToAll;
-        if (haveEntriesChanged.getAndSet(false) || coordination.round == 0) {
+        if (haveEntriesChanged.getAndSet(false) || coordination.round() == 0) {
             entries = topic.snapshot();
         }
         if (settings.isSingleton()) {

@@ -3,11 +3,9 @@ package io.fluxgossip.node.shard;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.Shards;
-import io.fluxgossip.Singleton;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.MemberStatus;
-import io.fluxgossip.model.Names;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
@@ -36,8 +34,6 @@ import reactor.util.context.Context;
  * thread.
  */
 public final class Candidates {
-
-    private static final Duration DEFAULT_STOP_LIMIT = Duration.ofSeconds(5);
 
     final Loop loop;
     final Members members;
@@ -80,28 +76,12 @@ public final class Candidates {
                 delivery.reservedThreads("candidates"));
     }
 
-    public Shards shards(String name) {
-        return create(name, /* isSingleton= */ false);
-    }
-
-    public Singleton singleton(String name) {
-        return create(name, /* isSingleton= */ true).asSingleton();
-    }
-
-    private LocalShards create(String name, boolean isSingleton) {
-        if (name.isEmpty() || Names.bytes(name) > Candidacy.MAX_NAME_BYTES) {
-            throw new IllegalArgumentException("the name of a singleton or of shards must have 1 to "
-                    + Candidacy.MAX_NAME_BYTES + " bytes of UTF-8");
-        }
-        return new LocalShards(this, new Candidate.Settings(name, isSingleton, 1, DEFAULT_STOP_LIMIT));
-    }
-
     Topic<String, Candidacy> topicOf(String name) {
         return node.topic(Candidacy.topicOf(name));
     }
 
     <K, V> Mono<Void> run(
-            Candidate.Settings settings,
+            WorkSettings settings,
             Flux<Rows<K, V>> rows,
             ToLongFunction<K> hashOfKey,
             Shards.Work<? super K, ? super V> work) {

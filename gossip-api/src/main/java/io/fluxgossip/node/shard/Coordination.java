@@ -50,18 +50,17 @@ final class Coordination {
 
     private final String id;
     private final String member;
-    private final Candidate.Settings settings;
+    private final WorkSettings settings;
 
     private Phase phase = Phase.JOINING;
 
-    /** Rises whenever all rows have to stop. */
-    int round;
+    private int round;
 
     private long claim;
     private int overlaps;
     private Map<String, Candidacy> others = Map.of();
-    Assignment assignment;
-    boolean mayStart;
+    private Assignment assignment;
+    private boolean mayStart;
 
     /** The candidates whose entries have vanished. */
     private final Map<String, Absence> absences = new RecentMap<>(MAX_REMEMBERED);
@@ -84,7 +83,7 @@ final class Coordination {
 
     private record Absence(long since, int overlaps) {}
 
-    Coordination(String id, String member, Candidate.Settings settings) {
+    Coordination(String id, String member, WorkSettings settings) {
         this.id = id;
         this.member = member;
         this.settings = settings;
@@ -203,6 +202,19 @@ final class Coordination {
     }
 
     // Rows
+
+    /** Returns a number that rises whenever all rows have to stop. */
+    int round() {
+        return round;
+    }
+
+    Assignment assignment() {
+        return assignment;
+    }
+
+    boolean mayStart() {
+        return mayStart;
+    }
 
     boolean isOwn(long rowHash) {
         return assignment.hasEnough() && id.equals(assignment.preferredFor(rowHash));

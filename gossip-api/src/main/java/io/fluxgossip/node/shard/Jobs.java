@@ -70,15 +70,15 @@ final class Jobs<K, V> {
         Stream.generate(endedKeys::poll).takeWhile(Objects::nonNull).forEach(affected::add);
         newest.forEachChangeSince(rows, (key, before, after) -> affected.add(key));
         rows = newest;
-        if (round != coordination.round) {
-            round = coordination.round;
+        if (round != coordination.round()) {
+            round = coordination.round();
             jobs.values().forEach(Job::stop);
         }
-        if (!coordination.assignment.equals(assignment)) {
-            assignment = coordination.assignment;
+        if (!coordination.assignment().equals(assignment)) {
+            assignment = coordination.assignment();
             affected.addAll(rows.keySet());
             affected.addAll(jobs.keySet());
-        } else if (coordination.mayStart) {
+        } else if (coordination.mayStart()) {
             affected.addAll(blocked);
         }
         affected.forEach(this::reconcile);
@@ -109,7 +109,7 @@ final class Jobs<K, V> {
                     : last.afterChange(shared.loop().now());
             if (value != null
                     && isOwn
-                    && coordination.mayStart
+                    && coordination.mayStart()
                     && coordination.predecessorOf(hash).isEmpty()) {
                 start(new Job<>(shared, key, value, hash, pace));
                 return;

@@ -17,23 +17,33 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The implementation of {@link Shards}: the settings from which each subscription creates a {@link Candidate}. */
-record LocalShards(Candidates candidates, Candidate.Settings settings) implements Shards {
+public record LocalShards(Candidates candidates, WorkSettings settings) implements Shards {
+
+    private static final Duration DEFAULT_STOP_LIMIT = Duration.ofSeconds(5);
 
     /** The only group of the candidates. */
     private static final String ALL = "all";
 
+    public static Shards shards(Candidates candidates, String name) {
+        return new LocalShards(candidates, new WorkSettings(name, /* isSingleton= */ false, 1, DEFAULT_STOP_LIMIT));
+    }
+
+    public static Singleton singleton(Candidates candidates, String name) {
+        return new LocalShards(candidates, new WorkSettings(name, /* isSingleton= */ true, 1, DEFAULT_STOP_LIMIT))
+                .asSingleton();
+    }
+
     @Override
     public LocalShards atLeast(int count) {
         return new LocalShards(
-                candidates,
-                new Candidate.Settings(settings.name(), settings.isSingleton(), count, settings.stopLimit()));
+                candidates, new WorkSettings(settings.name(), settings.isSingleton(), count, settings.stopLimit()));
     }
 
     @Override
     public LocalShards stopWithin(Duration limit) {
         return new LocalShards(
                 candidates,
-                new Candidate.Settings(
+                new WorkSettings(
                         settings.name(), settings.isSingleton(), settings.atLeast(), Durations.bounded(limit)));
     }
 

@@ -21,26 +21,27 @@ record Pace(
 
     static final Pace NONE = new Pace(0, 0, 0, null, 0, 0);
 
-    /** A failure after a run of this length counts as the first one. */
+    /** After a run of this length, a failure is followed by the shortest pause. */
     static final long RECOVERY_MILLIS = 30_000;
 
     /** A row that changes this soon after its work has started was probably written by that work. */
     private static final long OWN_CHANGE_MILLIS = 1_000;
 
-    /** Runs are forgotten when the row has not run here for this long. */
+    /** Earlier runs are forgotten after a run of this length, or when the row has not run here for this long. */
     private static final long MEMORY_MILLIS = 300_000;
 
     private static final Backoff BACKOFF = new Backoff(100, 30_000);
 
     Pace afterRun(long start, long end, @Nullable Throwable cause) {
+        Pace earlier = start - endMillis < MEMORY_MILLIS && end - start < MEMORY_MILLIS ? this : NONE;
         boolean isShort = end - start <= (cause == null ? OWN_CHANGE_MILLIS : RECOVERY_MILLIS);
-        Pace earlier = isShort && start - endMillis < MEMORY_MILLIS ? this : NONE;
+        int shortRuns = isShort ? earlier.runs + 1 : 1;
         return cause == null
-                ? new Pace(earlier.runs + 1, 0, 0, null, start, end)
+                ? new Pace(shortRuns, 0, 0, null, start, end)
                 : new Pace(
-                        earlier.runs + 1,
+                        shortRuns,
                         earlier.failures + 1,
-                        earlier.failures == 0 ? end : earlier.failingSinceMillis,
+                        isShort && earlier.failures > 0 ? earlier.failingSinceMillis : end,
                         GossipException.reasonOf(cause),
                         start,
                         end);
