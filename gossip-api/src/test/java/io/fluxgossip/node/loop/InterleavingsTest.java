@@ -14,17 +14,22 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jetbrains.lincheck.Lincheck;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -34,6 +39,39 @@ import reactor.core.scheduler.Schedulers;
 @Tag("long")
 class InterleavingsTest {
     private static final int ORDERS = Integer.getInteger("gossip.orders", 500);
+
+    /** A timer would change objects of a scenario from a thread that Lincheck does not control, so none fires. */
+    @BeforeAll
+    static void stopTimers() {
+        Schedulers.setFactory(new Schedulers.Factory() {
+            @Override
+            public Scheduler newParallel(int parallelism, ThreadFactory threads) {
+                return new NoTimers();
+            }
+        });
+    }
+
+    @AfterAll
+    static void restoreTimers() {
+        Schedulers.resetFactory();
+    }
+
+    private static final class NoTimers implements Scheduler {
+        @Override
+        public Disposable schedule(Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+            return Disposables.never();
+        }
+
+        @Override
+        public Worker createWorker() {
+            throw new UnsupportedOperationException();
+        }
+    }
 
     /** Starts a thread for each task, so that Lincheck decides when it runs. */
     private static final class Threads implements Executor {

@@ -89,7 +89,7 @@ class ThreadGrowthTest {
     @Test
     @Timeout(60)
     void tasksThatComputeGetFurtherThreadsOnlyIfTheyDoNotEnd() throws InterruptedException {
-        Thread.onSpinWait(); // Linked here, since a task that waits for the class loader would count as blocked.
+
         List<Computation> tasks =
                 Stream.generate(Computation::new).limit(BLOCKING).toList();
         tasks.forEach(threads::execute);
@@ -143,9 +143,9 @@ class ThreadGrowthTest {
 
         @Override
         public void run() {
-            hasBegun = true;
             while (!hasEnded) {
                 Thread.onSpinWait();
+                hasBegun = true; // Only now, since a thread that links this code can count as blocked.
             }
         }
     }
