@@ -127,6 +127,37 @@ class ChangingMembersTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {4, 8})
+    void zoneThatIsBackBeforeItHasFailedSpreadsFewOfItsAccusations(int seconds) {
+        start(LARGE);
+        List<MemberEvent> suspicions = suspicionsAmong(cutOff(LARGE / 3, /* isSilent= */ false));
+        cluster.advance(Duration.ofSeconds(seconds));
+        cluster.heal();
+
+        assertThat(cluster.runUntil(this::allAreAlive)).isLessThan(Duration.ofSeconds(15));
+        cluster.advance(Duration.ofSeconds(30));
+        assertThat(suspicions).hasSizeLessThan(2 * LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatOnlyOneOtherReachesDoesNotFail(boolean isSilent) {
+        start(30);
+        List<GossipNode> others = cluster.nodes().subList(2, 30);
+        List<MemberEvent> failures = new ArrayList<>();
+        others.forEach(node -> node.members().ofType(MemberEvent.Failed.class).subscribe(failures::add));
+        if (isSilent) {
+            cluster.cutSilently(List.of("n1"), names(others));
+        } else {
+            cluster.cut(List.of("n1"), names(others));
+        }
+
+        cluster.advance(Duration.ofMinutes(2));
+
+        assertThat(failures).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({"10, 2", "10, 5", "50, 2", "50, 17"})
     void healedPartitionCausesNoSuspicionsWithinASide(int nodes, int lost) {
         start(nodes);

@@ -42,6 +42,9 @@ final class MemberGossip {
     /** Number of probe intervals after the return of a failed member during which its accusations are ignored. */
     private static final int RETURN_INTERVALS = 30;
 
+    /** Number of probe intervals after a refutation during which the accusations of that member are ignored. */
+    private static final int REFUTED_INTERVALS = 5;
+
     /** Largest number of strangers. Further nodes stay pending after their hello, until they send another message. */
     static final int MAX_STRANGERS = 1_024;
 
@@ -222,7 +225,7 @@ final class MemberGossip {
         if (isAbsent && received.state() == MemberStatus.FAILED) {
             return; // a node that is reported as failed is not worth dialling
         }
-        if (claim.state() == MemberStatus.SUSPECTED && wasCutOff(claim.by())) {
+        if (claim.state() == MemberStatus.SUSPECTED && (wasCutOff(claim.by()) || wasJustSuspected(claim.by()))) {
             return;
         }
         boolean isNewer = row == null || claim.supersedes(row.memberState());
@@ -253,6 +256,14 @@ final class MemberGossip {
         return row != null
                 && row.wasFailedSince(context.nowMillis()
                         - RETURN_INTERVALS * detection.interval().toMillis());
+    }
+
+    /** A cut of a few seconds ends before any member has failed, but leaves accusations on both sides. */
+    private boolean wasJustSuspected(NodeId member) {
+        Row row = table.get(member);
+        return row != null
+                && row.wasSuspectedSince(context.nowMillis()
+                        - REFUTED_INTERVALS * detection.interval().toMillis());
     }
 
     /** Applies a state that needs no further verification, unless it is outdated or the table is full. */

@@ -61,6 +61,9 @@ final class MemberTable {
         /** When the member last became present again after it had failed; null if it never has. */
         private @Nullable Long returnedMillis;
 
+        /** When a member of this name last refuted a suspicion. */
+        private long refutedMillis = Long.MIN_VALUE;
+
         /** Whether only this node has accused the member, while it received no messages. That is not gossiped. */
         private boolean isPrivate;
 
@@ -101,6 +104,10 @@ final class MemberTable {
             lastSignOfLifeMillis = nowMillis;
         }
 
+        boolean hasAnsweredSinceChange() {
+            return lastSignOfLifeMillis >= sinceMillis;
+        }
+
         @Nullable
         NodeId reachedBy() {
             return reachedBy;
@@ -117,6 +124,11 @@ final class MemberTable {
         /** Whether the member has been failed at any time since then. */
         boolean wasFailedSince(long millis) {
             return memberState.state() == MemberStatus.FAILED || (returnedMillis != null && returnedMillis >= millis);
+        }
+
+        /** Whether the member has been publicly suspected at any time since then. */
+        boolean wasSuspectedSince(long millis) {
+            return (memberState.state() == MemberStatus.SUSPECTED && !isPrivate) || refutedMillis >= millis;
         }
 
         boolean isPrivate() {
@@ -349,6 +361,8 @@ final class MemberTable {
             row.returnedMillis = null;
         } else if (before.state() == MemberStatus.FAILED && next.isPresent()) {
             row.returnedMillis = nowMillis;
+        } else if (before.state() == MemberStatus.SUSPECTED && next.incarnation() > before.incarnation()) {
+            row.refutedMillis = nowMillis;
         }
         row.memberState = hasRestarted ? next : next.announcing(before.capabilities());
         row.sinceMillis = nowMillis;

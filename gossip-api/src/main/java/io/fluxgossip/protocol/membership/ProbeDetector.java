@@ -308,7 +308,10 @@ final class ProbeDetector {
         }
     }
 
-    /** Starts a final probe of a suspected member, unless one is running. It replaces an ordinary probe. */
+    /**
+     * Starts a final probe of a suspected member, unless one is running. It replaces an ordinary probe. A member that
+     * answers and still does not refute is sent the suspicion, since no other node may be able to reach it.
+     */
     void startFinalProbe(NodeId peer) {
         Probe probe = probes.get(peer);
         Row row = table.get(peer);
@@ -316,6 +319,9 @@ final class ProbeDetector {
             Probe finalProbe = new Probe(/* isFinal= */ true, row);
             probes.put(peer, finalProbe);
             retry(peer, finalProbe);
+            if (row.hasAnsweredSinceChange() && messenger.connectedPeers().contains(peer)) {
+                messenger.contact(peer);
+            }
         }
     }
 
