@@ -5,9 +5,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +43,49 @@ class ClockStepTest {
             cluster.advance(ofMinutes(4));
             assertThat(topics).allMatch(topic -> topic.size() == 0);
             assertThat(events).allMatch(topic -> topic.size() == 0);
+        }
+    }
+
+    @Test
+    void writeThatWasDatedAgainIsConfirmedUnderItsFirstVersion() {
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> topic =
+                    two.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8())).get(1);
+            two.advance(Duration.ofSeconds(30));
+            two.setClock("n1", Duration.ofSeconds(95));
+            two.advance(Duration.ofSeconds(2));
+            Version first = topic.put("k", "v").blockOptional().orElseThrow();
+            two.setClock("n1", Duration.ZERO);
+            two.advance(Duration.ofSeconds(20));
+
+            CompletableFuture<Held> held =
+                    topic.whenHeldBy(first, Ack.all(), Duration.ofSeconds(5)).toFuture();
+            two.advance(Duration.ofSeconds(1));
+
+            assertThat(Objects.requireNonNull(topic.entry("k")).version()).isLessThan(first);
+            assertThat(held).isCompleted();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, 1", "n1, 4", "n1, 6", "n1, 7", "n2, 1", "n2, 4", "n2, 6", "n2, 7"})
+    void valueThatIsDatedAgainKeepsItsOwner(String crashed, long seed) {
+        try (SimulatedCluster two = SimulatedCluster.of(2, seed)) {
+            two.latency(ofMillis(1), ofMillis(10));
+            List<Topic<String, String>> topics = two.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+            two.advance(ofSeconds(32));
+            two.setClock("n2", ofSeconds(121));
+            two.advance(ofSeconds(3));
+            topics.get(1).put("k", "v", Put.owned()).block();
+            two.advance(ofSeconds(1));
+            two.setClock("n2", Duration.ZERO);
+            two.advance(ofSeconds(20));
+
+            two.crash(crashed);
+            two.advance(ofSeconds(30));
+
+            boolean hasOwnerCrashed = crashed.equals("n2");
+            assertThat(topics.get(hasOwnerCrashed ? 0 : 1).get("k")).isEqualTo(hasOwnerCrashed ? null : "v");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import java.util.ArrayList;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * timestamp. So the replica also forgets what it has received after that timestamp, and peers send it again.
  */
 final class Restamping {
+
+    /** One minute, as a difference of timestamps. By default, the clocks of members may differ by that much. */
+    private static final long OWNER_MARGIN = 60_000L << Version.COUNTER_BITS;
 
     private final KeyIndex keyIndex;
     private final History newHistory;
@@ -66,7 +70,8 @@ final class Restamping {
                 toMove.add(entry);
             }
         }
-        toMove.sort(Comparator.comparing(Entry::version));
+        toMove.sort(Comparator.comparingLong((Entry entry) -> entry.timestamp() - marginOf(entry))
+                .thenComparing(Entry::version));
         toMove.forEach(this::moveEntry);
         for (History history : List.copyOf(keyIndex.histories().listed().values())) {
             if (history != newHistory) {
@@ -80,21 +85,35 @@ final class Restamping {
         return updates;
     }
 
+    /** A moved value is owned by this node, so the copy that its real owner makes has to win. */
+    private long marginOf(Entry entry) {
+        return entry.isOwned()
+                        && !entry.origin().life().equals(newHistory.origin().life())
+                ? OWNER_MARGIN
+                : 0;
+    }
+
     private void moveEntry(Entry old) {
+        if (marginOf(old) != 0 && !keyIndex.histories().members().isPresent(old.origin())) {
+            // The value is hidden, and moving it would show it for as long as this node runs.
+            keyIndex.remove(old);
+            updates.add(Update.dropped(old));
+            return;
+        }
         Lease lease = old.lease();
-        long timestamp = assignTimestamp(old.timestamp());
+        long timestamp = assignTimestamp(old.timestamp(), marginOf(old));
         Entry moved = new Entry(old.key(), old.value(), timestamp, newHistory.origin(), lease, old.seenMillis());
         updates.add(keyIndex.put(moved, newHistory));
     }
 
     private void moveDormant(DormantTombstone old) {
-        keyIndex.moveDormant(old, assignTimestamp(old.timestamp()), newHistory);
+        keyIndex.moveDormant(old, assignTimestamp(old.timestamp(), 0), newHistory);
     }
 
     /** Returns the new timestamp of a write. It is always higher than the previous one, as a history requires. */
-    private long assignTimestamp(long oldTimestamp) {
+    private long assignTimestamp(long oldTimestamp, long margin) {
         boolean isInFuture = oldTimestamp > maxTimestamp;
-        long preferred = isInFuture ? Math.min(maxTimestamp, oldTimestamp - earlierBy) : oldTimestamp;
+        long preferred = isInFuture ? Math.min(maxTimestamp, oldTimestamp - earlierBy) - margin : oldTimestamp;
         lastAssigned = Math.max(lastAssigned + 1, preferred);
         if (isInFuture) {
             lowestCorrected = Math.min(lowestCorrected, lastAssigned);
