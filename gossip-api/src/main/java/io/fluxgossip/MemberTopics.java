@@ -1,15 +1,24 @@
 package io.fluxgossip;
 
 import io.fluxgossip.model.TopicInfo;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer of one member to {@link GossipNode#topicsOfMembers}.
  *
  * @param topics sorted by name; empty unless the status is {@link Status#REPORTED}
+ * @param failed the members that this member considers failed, without their tags, each with the time since it began
+ *     to; null if it has not answered, or if its version does not report them
  * @since 0.1.0
  */
-public record MemberTopics(Member member, Status status, List<TopicInfo> topics) {
+public record MemberTopics(
+        Member member,
+        Status status,
+        List<TopicInfo> topics,
+        @Nullable Map<Member, Duration> failed) {
 
     /** Whether a member has reported its topics. */
     public enum Status {
@@ -23,5 +32,11 @@ public record MemberTopics(Member member, Status status, List<TopicInfo> topics)
 
     public MemberTopics {
         topics = List.copyOf(topics);
+        failed = failed == null ? null : Map.copyOf(failed);
+    }
+
+    /** Creates an answer without failed members. */
+    public MemberTopics(Member member, Status status, List<TopicInfo> topics) {
+        this(member, status, topics, null);
     }
 }

@@ -42,7 +42,8 @@ public interface ReplicatedTopic {
      * flags.put("dark-mode", ON).flatMap(version -> flags.whenHeldBy(version, Ack.majority(), ofSeconds(2)))
      * }</pre>
      *
-     * <p>All members at the time of the call count. If one of them fails, its acknowledgement is missing.
+     * <p>All members at the time of the call count. On a node that is joining, those at the end of its join count. If
+     * one of them fails, its acknowledgement is missing.
      *
      * @param within 1 ms or more
      * @return fails with a {@link NotHeldException} after that time, or as soon as the members cannot hold the write

@@ -1,5 +1,6 @@
 package io.fluxgossip;
 
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.TopicClosedException;
@@ -34,6 +35,16 @@ import reactor.core.publisher.Mono;
  * OverloadedException}.
  */
 public interface Topic<K, V> extends ReadableTopic<K, V> {
+
+    /**
+     * Returns the encoded value of a key with its writer, time and lease, for tools; null if the key has no value. The
+     * {@code endMillis} of the lease is the remaining lifetime.
+     *
+     * @since 0.1.0
+     */
+    default @Nullable Entry entry(K key) {
+        throw new UnsupportedOperationException(getClass() + " does not implement entry");
+    }
 
     /**
      * Writes a value. Completes when this node has applied the write, and does not wait for other nodes: see {@link

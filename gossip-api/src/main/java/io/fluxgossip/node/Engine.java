@@ -3,6 +3,7 @@ package io.fluxgossip.node;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Dialer;
 import io.fluxgossip.node.connection.Session;
@@ -26,6 +27,7 @@ import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -111,7 +113,9 @@ public final class Engine implements Transport.Host {
     }
 
     private TopicList listTopics(NodeId peer, String after) {
-        return topics.list(peer, after);
+        int limit = Math.max(1, settings.config().deltaBytes() / TopicList.MAX_TOPIC_BYTES);
+        List<TopicInfo> next = topics.list(peer, after, limit);
+        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null);
     }
 
     /** Checks before each input whether the wall clock was set. The loop is created before the watch that does it. */

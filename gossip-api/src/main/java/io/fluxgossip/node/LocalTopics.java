@@ -6,6 +6,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Fingerprint;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
@@ -138,26 +139,32 @@ public final class LocalTopics {
     /**
      * Returns the next topics after a name that a peer may read, as many as fit into a message.
      */
-    TopicList list(NodeId peer, String after) {
+    List<TopicInfo> list(NodeId peer, String after, int limit) {
         assert loop.isWithin();
-        return new TopicList(topics.values().stream()
+        return topics.values().stream()
                 .filter(topic -> topic.name().compareTo(after) > 0 && core.isOpen(topic.name()))
                 .filter(topic -> settings.config().access(peer, topic.name()) != Rights.Access.NONE)
                 .sorted(Comparator.comparing(LocalTopic::name))
-                .limit(Math.max(1, settings.config().deltaBytes() / TopicList.MAX_TOPIC_BYTES))
+                .limit(limit)
                 .map(topic -> new TopicInfo(
                         topic.name(),
                         kindOf(topic),
                         describe(topic.mode()),
                         topic.size(),
                         topic.replica().capacity().occupancy().bytes(),
-                        settings.config().access(peer, topic.name()) == Rights.Access.WRITE))
-                .toList());
+                        settings.config().access(peer, topic.name()) == Rights.Access.WRITE,
+                        ttlMillisOf(topic)))
+                .toList();
     }
 
     private static String describe(Mode mode) {
         String text = mode.toString();
         return text.substring(0, Math.min(text.length(), TopicList.MAX_MODE_CHARS));
+    }
+
+    private static long ttlMillisOf(LocalTopic<?, ?> topic) {
+        Lease lease = topic.codec().parts().lease();
+        return lease == null ? 0 : lease.ttlMillis();
     }
 
     private static TopicInfo.Kind kindOf(LocalTopic<?, ?> topic) {

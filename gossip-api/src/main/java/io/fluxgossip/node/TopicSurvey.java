@@ -4,6 +4,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.MemberTopics;
 import io.fluxgossip.MemberTopics.Status;
+import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.join.Joining;
@@ -14,9 +15,14 @@ import io.fluxgossip.protocol.context.Baselines;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Summary;
+import io.fluxgossip.protocol.message.TopicList;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -28,8 +34,11 @@ final class TopicSurvey {
     private static final int MAX_TOPICS = 100_000;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Pause before a request is repeated. Its connection is closed if both nodes have dialled at once. */
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    /**
+     * Pause before a request is repeated. Its connection is closed if both nodes have dialled at once, and a member
+     * that cannot be dialled may be about to connect.
+     */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     private final Loop loop;
     private final Connections connections;
@@ -53,31 +62,44 @@ final class TopicSurvey {
     }
 
     private Mono<MemberTopics> ask(Member member) {
+        List<TopicInfo> topics = new ArrayList<>();
         return listAfter(member, "")
-                .expand(list -> list.isEmpty()
+                .doOnNext(list -> topics.addAll(list.topics()))
+                .expand(list -> list.topics().isEmpty() || topics.size() >= MAX_TOPICS
                         ? Mono.empty()
-                        : listAfter(member, list.get(list.size() - 1).name()))
-                .concatMapIterable(list -> list)
-                .take(MAX_TOPICS)
-                .collectList()
-                .map(topics -> new MemberTopics(member, Status.REPORTED, topics))
+                        : listAfter(member, topics.get(topics.size() - 1).name())
+                                .doOnNext(next -> topics.addAll(next.topics())))
+                .last()
+                .map(last -> new MemberTopics(member, Status.REPORTED, topics, failedOf(last)))
                 .onErrorResume(failure -> Mono.just(new MemberTopics(
                         member,
                         failure instanceof UnsupportedOperationException ? Status.EARLIER_VERSION : Status.NO_ANSWER,
                         List.of())));
     }
 
-    private Mono<List<TopicInfo>> listAfter(Member member, String name) {
+    private static @Nullable Map<Member, Duration> failedOf(TopicList list) {
+        List<TopicList.Failure> failures = list.failed();
+        if (failures == null) {
+            return null;
+        }
+        Map<Member, Duration> failed = new HashMap<>();
+        failures.forEach(failure -> failed.put(
+                new Member(failure.member().member(), failure.member().address(), Map.of(), MemberStatus.FAILED),
+                Duration.ofMillis(failure.ageMillis())));
+        return failed;
+    }
+
+    private Mono<TopicList> listAfter(Member member, String name) {
         Message.Exchange request = new Message.Exchange(List.of(), Summary.NONE, PiggybackedUpdates.NONE, name);
         return connections
                 .connectionTo(member)
                 .flatMap(connection -> connection.exchange(request))
                 .single()
-                .retryWhen(Retry.fixedDelay(2, RETRY_PAUSE).scheduler(loop.timers()))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_PAUSE).scheduler(loop.timers()))
                 .timeout(ANSWER_TIMEOUT, loop.timers())
                 .contextWrite(DroppedErrors.logAtDebugLevel())
                 .flatMap(answer -> Baselines.cannotListTopics(answer)
                         ? Mono.error(new UnsupportedOperationException())
-                        : Mono.just(Objects.requireNonNull(answer.topics()).topics()));
+                        : Mono.just(Objects.requireNonNull(answer.topics())));
     }
 }

@@ -1,7 +1,9 @@
 package io.fluxgossip.protocol;
 
+import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.broadcast.PushTargets;
@@ -77,7 +79,7 @@ final class CoreParts {
         KnownNodes nodes = new KnownNodes(config.self());
         links = new ConnectionPool(context, peers, nodes, this::createConversation);
         outbox = new Outbox(context, links);
-        selection = new PeerSelection(context, peers, nodes, links);
+        selection = new PeerSelection(context, peers.withoutObservers(), nodes, links);
         membership = new Membership(context, peers, nodes, selection, outbox);
         syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips);
         DivergenceRepairs repairs = new DivergenceRepairs(context);
@@ -93,7 +95,7 @@ final class CoreParts {
         pushScheduler = new PushScheduler(
                 context, topics, links, nodes, selection, outbox, pushTargets, syncs, confirmations.writes());
         rounds = new Rounds(context, topics, selection, syncs, pushTargets);
-        RunApplier runs = new RunApplier(context, clock, pushScheduler, syncs);
+        RunApplier runs = new RunApplier(context, clock, membership, pushScheduler, syncs);
         responder = new ExchangeResponder(context, topics, links, membership, pushScheduler, rounds, repairs);
         receiver = new Receiver(
                 topics,
@@ -101,7 +103,7 @@ final class CoreParts {
                 membership,
                 confirmations,
                 new PushReceiver(context, topics, pushScheduler, repairs, runs),
-                new ExchangeInitiator(context, topics, membership, pushScheduler, rounds, repairs, runs),
+                new ExchangeInitiator(context, topics, links, membership, pushScheduler, rounds, repairs, runs),
                 repairs);
 
         // Writes of this node
@@ -119,7 +121,14 @@ final class CoreParts {
     /** Opens a topic. Later writes get higher timestamps than the entries that the replica has from its journal. */
     OpenTopic addTopic(TopicConfig config, Replica replica) {
         clock.observe(Math.min(replica.lastTimestamp(), context.maxTimestamp()));
-        OpenTopic topic = new OpenTopic(context, peers, roundTrips, config, replica);
+        if (context.isObserver()) {
+            replica.sendOwnWritesOnly();
+        }
+        // Only these forms show an observer the digests of the members, which it follows.
+        TopicConfig used = context.isObserver()
+                ? config.withReconciliation(Reconciliation.auto()).withExchanges(Exchanges.PUSH_PULL)
+                : config;
+        OpenTopic topic = new OpenTopic(context, peers, roundTrips, used, replica);
         topics.add(topic);
         return topic;
     }

@@ -285,7 +285,13 @@ public final class GossipCore {
 
     /** Starts failure detection and gossip about members. From here on, connected nodes become members. */
     public List<Effect> join(long now, MemberState self) {
-        return end.process(now, () -> parts.membership.join(self));
+        return end.process(now, () -> {
+            if (self.isObserver()) {
+                context.becomeObserver();
+                topics.all().forEach(topic -> topic.replica().sendOwnWritesOnly());
+            }
+            parts.membership.join(self);
+        });
     }
 
     /** Reports that this node has found a cluster, or else that it is the first because no other member exists. */

@@ -25,9 +25,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -77,7 +79,7 @@ public final class SimulatedCluster implements AutoCloseable {
     private final SharedNetwork network;
     private final Map<String, VirtualTransport> listening = new ConcurrentHashMap<>();
     private final Map<String, NodeRun> runs = new LinkedHashMap<>();
-    private final List<TopicSpec<?, ?>> sharedSpecs = new ArrayList<>();
+    private final Set<TopicSpec<?, ?>> sharedSpecs = new CopyOnWriteArraySet<>();
     private final Disposable.Swap clock = Disposables.swap();
 
     /** Held while the thread of {@link #runByItself} advances time, so that stopping it waits for its last step. */

@@ -8,18 +8,22 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Agreement;
+import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Member;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.MemberTopics;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Singleton;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.TopicInfo;
@@ -44,6 +48,7 @@ import reactor.core.publisher.Mono;
 class ObserverTest {
 
     private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+    private static final MergingSpec<CounterTopic<String>> VIEWS = TopicSpec.counter("views", Codec.utf8());
     private static final Put BY_ALL = Put.heldBy(Ack.all(), ofSeconds(1));
 
     private static GossipNode observe(SimulatedCluster cluster, String name) {
@@ -184,6 +189,121 @@ class ObserverTest {
             Singleton singleton = observe(cluster, "o").singleton("import");
             assertThatThrownBy(() -> await(cluster, singleton.run(stop -> stop)))
                     .hasMessageContaining("an observer cannot run 'import'");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void anObserverFollowsMembersThatWereAllRestartedAndGivesThemNothing(int members) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(members, 1)) {
+            await(cluster, cluster.topics(FLAGS).get(0).put("old", "v"));
+            await(cluster, cluster.node("n1").topic(VIEWS).add("page", 5));
+            GossipNode observer = observe(cluster, "o");
+            Topic<String, String> observed = observer.topic(FLAGS.mode(Mode.async(ofSeconds(2))));
+            observer.topic(VIEWS);
+            List<String> removed = new ArrayList<>();
+            observed.changes().ofType(Change.Removed.class).subscribe(change -> removed.add((String) change.key()));
+            cluster.advance(ofSeconds(10));
+            assertThat(observer.topic(VIEWS).get("page")).isEqualTo(5);
+
+            List<String> names =
+                    IntStream.rangeClosed(1, members).mapToObj(i -> "n" + i).toList();
+            names.forEach(cluster::crash);
+            List<GossipNode> restarted = names.stream().map(cluster::restart).toList();
+            cluster.advance(ofSeconds(20)); // The observer learns that the members do not have the topics open.
+            restarted.forEach(node -> node.topic(VIEWS));
+            restarted.forEach(node -> node.topic(FLAGS));
+            await(cluster, restarted.get(0).topic(FLAGS).put("new", "v"));
+            cluster.advance(ofSeconds(30));
+
+            assertThat(restarted)
+                    .allSatisfy(node -> assertThat(node.topic(FLAGS).keys()).containsExactly("new"));
+            assertThat(observed.keys()).containsExactly("new");
+            assertThat(cluster.nodes())
+                    .allSatisfy(node -> assertThat(node.topic(VIEWS).keys()).isEmpty());
+            assertThat(removed).containsExactly("old");
+        }
+    }
+
+    @Test
+    void anObserverThatWasAwayForLongerThanDeletesAreRememberedBringsNoKeyBack() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> flags = cluster.topics(FLAGS.tombstoneTtl(ofSeconds(20)));
+            await(cluster, flags.get(0).put("k", "v"));
+            Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
+            cluster.runUntil(() -> observed.containsKey("k"));
+            cluster.partition("o");
+            await(cluster, flags.get(0).remove("k"));
+            cluster.advance(ofSeconds(60));
+            List.of("n1", "n2").forEach(name -> {
+                await(cluster, cluster.node(name).leave());
+                await(cluster, cluster.restart(name).topic(FLAGS).ready());
+            });
+
+            cluster.heal();
+            cluster.advance(ofSeconds(90));
+
+            assertThat(cluster.nodes()).allMatch(node -> node.topic(FLAGS).size() == 0);
+        }
+    }
+
+    @Test
+    void membersRememberDeletesByTheirOwnSettings() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<Topic<String, String>> flags = cluster.topics(FLAGS);
+            observe(cluster, "o").topic(FLAGS.tombstoneTtl(ofSeconds(2)).maxTombstones(1));
+            IntStream.range(0, 20).forEach(i -> flags.get(2).put("k" + i, "v").subscribe());
+            cluster.advance(ofSeconds(2));
+            cluster.partition("n3");
+            IntStream.range(0, 20).forEach(i -> flags.get(0).remove("k" + i).subscribe());
+            cluster.advance(Duration.ofMinutes(2));
+            await(cluster, cluster.node("n2").leave());
+            Topic<String, String> successor = cluster.restart("n2").topic(FLAGS);
+            await(cluster, successor.ready());
+            await(cluster, cluster.node("n1").leave());
+
+            cluster.heal();
+            cluster.advance(ofSeconds(90));
+
+            assertThat(List.of(successor, flags.get(2))).allMatch(topic -> topic.size() == 0);
+        }
+    }
+
+    @Test
+    void membersStartTheirRoundsWithMembersOnly() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> flags = cluster.topics(FLAGS.mode(Mode.async(ofSeconds(1))));
+            IntStream.range(0, 6).forEach(i -> observe(cluster, "o" + i));
+
+            for (int i = 0; i < 20; i++) {
+                String key = "k" + i;
+                await(cluster, flags.get(0).put(key, "v"));
+                assertThat(cluster.runUntil(() -> flags.get(1).containsKey(key)))
+                        .isLessThan(ofMillis(1_300));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneReachableMemberIsEnoughAsThroughATunnel(boolean isSilent) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<Topic<String, String>> flags = cluster.topics(FLAGS.mode(Mode.async(Duration.ofMinutes(5))));
+            await(cluster, flags.get(2).put("session", "online", Put.owned().heldBy(Ack.all(), ofSeconds(1))));
+            Seeds tunnel = Seeds.fixed(cluster.node("n1").address());
+            GossipNode observer = cluster.add("o", spec -> spec.observer().seeds(tunnel));
+            if (isSilent) {
+                cluster.cutSilently(List.of("o"), List.of("n2", "n3"));
+            } else {
+                cluster.cut(List.of("o"), List.of("n2", "n3"));
+            }
+            Topic<String, String> observed = observer.topic(FLAGS);
+            cluster.runUntil(() -> observer.currentMembers().size() == 3);
+
+            await(cluster, observed.ready().then(observed.put("k", "v", Put.heldBy(Ack.holders(), ofSeconds(10)))));
+
+            assertThat(observed.get("session")).isEqualTo("online");
+            assertThat(flags).allMatch(topic -> topic.containsKey("k"));
         }
     }
 

@@ -35,10 +35,12 @@ public final class LibraryTopicNode implements TopicNode {
     /** Starts a node whose messages are small, so that a short backlog takes several. */
     public LibraryTopicNode(
             String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync, Integer maxLinks) {
-        node = LibraryMember.start(
-                NodeSpec.of("mixed", name).deltaBytes(4_096).maxLinks(maxLinks), name, seeds, wire, time, randomSeed);
+        boolean isObserver = name.startsWith(OBSERVER);
+        NodeSpec settings = NodeSpec.of("mixed", name).deltaBytes(4_096).maxLinks(maxLinks);
+        node = LibraryMember.start(isObserver ? settings.observer() : settings, name, seeds, wire, time, randomSeed);
         spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
                 .mode(isSync ? Mode.sync() : Mode.async(Duration.ofSeconds(1)));
+        spec = isObserver ? spec.tombstoneTtl(Duration.ofSeconds(2)).maxTombstones(1) : spec;
         node.topic(TopicSpec.of("of all", Codec.utf8(), Codec.utf8()));
         node.members()
                 .subscribe(event -> memberSince.compute(

@@ -14,6 +14,9 @@ public interface TopicNode {
 
     String OWNED = "owned";
 
+    /** A node whose name begins with this is an observer that forgets deletes at once. */
+    String OBSERVER = "observer";
+
     /** Returns the id of this run of the node. */
     String id();
 

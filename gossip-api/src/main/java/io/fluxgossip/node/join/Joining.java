@@ -192,7 +192,10 @@ public final class Joining {
         if (!joined) {
             joined = true;
             members.onLocalNodeJoined();
-            ProgressLog.info("{} {}", loop.id(), isFirst ? "is the first of its cluster" : "has joined a cluster");
+            String begun = members.presentCount() == 0
+                    ? "is the first of its cluster"
+                    : "begins a cluster with other new nodes";
+            ProgressLog.info("{} {}", loop.id(), isFirst ? begun : "has joined a cluster");
         }
         loop.perform(core.joined(loop.now(), isFirst));
         joinedSignal.complete();

@@ -216,9 +216,13 @@ public final class Delivery implements Scheduler {
 
     // Ends of waits
 
-    /** Runs a task soon. It cannot be cancelled; Reactor's operators check for that when they run. */
+    /**
+     * Runs a task soon. It cannot be cancelled; Reactor's operators check for that when they run. The hooks of
+     * schedulers apply, since {@code publishOn} relies on them to carry thread-locals, such as trace ids.
+     */
     @Override
-    public Disposable schedule(Runnable work) {
+    public Disposable schedule(Runnable task) {
+        Runnable work = Schedulers.onSchedule(task);
         if (applicationScheduler == null) {
             execute(resultThreads, work);
         } else {

@@ -14,9 +14,11 @@ import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.protocol.table.TrieSnapshot;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +57,9 @@ public final class Members {
 
     /** The states as the core has reported them, by name. */
     private final Map<String, MemberState> states = new ConcurrentHashMap<>();
+
+    /** The times at which the failed members were declared failed, in nanoseconds, by name. */
+    private final Map<String, Long> failureNanos = new ConcurrentHashMap<>();
 
     /** Whether this node belongs to a cluster. If so, every present member does too, since it has met this node. */
     private volatile boolean hasLocalNodeJoined;
@@ -111,6 +116,11 @@ public final class Members {
             lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
         }
         states.put(member.name(), memberState);
+        if (member.state() == MemberStatus.FAILED) {
+            failureNanos.putIfAbsent(member.name(), timers.now(TimeUnit.NANOSECONDS));
+        } else {
+            failureNanos.remove(member.name());
+        }
 
         census = countMembers();
         incrementRevision();
@@ -145,6 +155,7 @@ public final class Members {
             return;
         }
         states.remove(name);
+        failureNanos.remove(name);
         if (member.state() == MemberStatus.FAILED) {
             forgottenAddresses.add(member.address());
         }
@@ -210,6 +221,18 @@ public final class Members {
     public List<Member> failed() {
         return members.values().stream()
                 .filter(member -> member.state() == MemberStatus.FAILED)
+                .toList();
+    }
+
+    /** Returns the latest failures, newest first. Tags are left out, so that each has a bounded size. */
+    public List<TopicList.Failure> failures(int limit) {
+        long now = timers.now(TimeUnit.NANOSECONDS);
+        return failed().stream()
+                .map(member -> new TopicList.Failure(
+                        MemberState.of(member.id(), member.address(), Map.of()).as(MemberStatus.FAILED, member.id()),
+                        TimeUnit.NANOSECONDS.toMillis(now - failureNanos.getOrDefault(member.name(), now))))
+                .sorted(Comparator.comparingLong(TopicList.Failure::ageMillis))
+                .limit(limit)
                 .toList();
     }
 
@@ -319,17 +342,20 @@ public final class Members {
 
         /** Returns the event for a change of a member that the subscriber considers present. */
         private static MemberEvent eventForPresent(Member previous, Member current) {
-            if (current.isPresent() && !previous.id().equals(current.id())) {
+            boolean isSameRun = previous.id().equals(current.id());
+            if (current.isPresent() && !isSameRun) {
                 return new MemberEvent.Restarted(current, previous.id());
             }
+            // A later run may have come and gone unseen. The subscriber has to learn the end of the one that it knows.
+            Member ended = isSameRun ? current : withStatus(previous, current.state());
             return switch (current.state()) {
                 case ALIVE ->
                     previous.state() == MemberStatus.SUSPECTED
                             ? new MemberEvent.Recovered(current)
                             : new MemberEvent.Updated(current);
                 case SUSPECTED -> new MemberEvent.Suspected(current);
-                case FAILED -> new MemberEvent.Failed(current);
-                case LEFT -> new MemberEvent.Left(current);
+                case FAILED -> new MemberEvent.Failed(ended);
+                case LEFT -> new MemberEvent.Left(ended);
             };
         }
     }

@@ -19,6 +19,8 @@ import reactor.core.publisher.BaseSubscriber;
  * The streams that this node requests over one connection. It opens them no faster, and no more at once, than a {@link
  * Session} admits on the other side; further ones wait. Their number is bounded, since the core opens at most three for
  * each topic.
+ *
+ * <p>At most 8 streams are open to one peer, and at most 75 are opened each second.
  */
 final class Downloads {
 

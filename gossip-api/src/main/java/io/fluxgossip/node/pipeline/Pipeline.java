@@ -53,6 +53,9 @@ import reactor.core.publisher.Mono;
  * The {@link Loop} ensures that without a thread of its own, so an input usually runs on the thread that submits
  * it. An update changes threads only on its way out: to the event loop of the sockets, and to the threads of
  * subscribers.
+ *
+ * <p>On the path of an update, {@code for} statements use an index. Their lists have several classes, so the JIT
+ * compiler would allocate the iterators, and allocation decides how far the JVM lets its heap grow.
  */
 public final class Pipeline implements Effect.Handler {
 

@@ -388,6 +388,12 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     }
 
     @Override
+    public @Nullable Entry entry(K key) {
+        Entry entry = streams.visibleEntry(codec.encodeKey(key));
+        return entry == null ? null : entry.toldAt(loop.now());
+    }
+
+    @Override
     public Mono<Version> await(Version version) {
         return untilClosed(receipts.await(version));
     }

@@ -56,7 +56,7 @@ final class Flooding extends Strategy {
     private List<NodeId> neighbours() {
         List<NodeId> cached = neighbours;
         if (cached == null) {
-            cached = computeNeighbours(topology);
+            cached = computeNeighbours(topology, peers.all());
             neighbours = cached;
         }
         return cached;

@@ -120,7 +120,7 @@ public final class PushScheduler {
 
     /** Handles pushed segments that contained nothing new for this node. */
     public void onDuplicates(PeerLink from, OpenTopic topic, List<Run> duplicates, boolean hasHopCount) {
-        if (topic.mode().pushes() && !duplicates.isEmpty()) {
+        if (topic.mode().pushes() && !duplicates.isEmpty() && !context.isObserver()) {
             strategyOf(topic).onDuplicates(from, duplicates, hasHopCount);
         }
     }
@@ -177,15 +177,41 @@ public final class PushScheduler {
     // Changes to push
 
     /**
-     * Schedules the pushes of local writes, in sync mode.
+     * Schedules the pushes of local writes, in sync mode. An observer pushes to all holders at once in any mode.
      *
      * @param oldWatermark the watermark of this node's history before the writes
      * @param changes the number of writes
      */
     public void onLocalWrite(OpenTopic topic, long oldWatermark, int changes) {
-        if (topic.mode().pushes()) {
+        if (context.isObserver()) {
+            topic.recipients().all().forEach(member -> targets.resend(member, topic, topic.writer(), oldWatermark));
+        } else if (topic.mode().pushes()) {
             strategyOf(topic).onLocalWrite(oldWatermark, changes);
             trailing.recordPush(topic, topic.writer(), null);
+            pushToObservers(topic, topic.writer(), oldWatermark, changes);
+        }
+    }
+
+    /**
+     * Forwards the writes of all nodes to an observer for two probe intervals, since it has started an exchange. It
+     * does that with some member in each interval, so one or two feed it, although no strategy includes it.
+     */
+    public void feedObserver(PeerLink link) {
+        link.pushes()
+                .feedUntil(context.nowMillis()
+                        + 2 * context.config().detection().interval().toMillis());
+    }
+
+    /** Connected observers are pushed the writes of this node, and those that it feeds also the others. */
+    private void pushToObservers(OpenTopic topic, NodeId origin, long oldWatermark, int changes) {
+        List<NodeId> observers = topic.observers();
+        for (int i = 0; i < observers.size(); i++) {
+            PeerLink link = links.up(observers.get(i));
+            boolean isDue = link != null
+                    && (origin.equals(topic.writer()) || link.pushes().isFed(context.nowMillis()));
+            if (isDue && !origin.life().equals(observers.get(i))) {
+                targets.schedulePush(observers.get(i), topic, origin, oldWatermark, changes);
+            }
         }
     }
 
@@ -202,7 +228,8 @@ public final class PushScheduler {
         if (from != null) {
             from.pushes().raise(topic.name(), origin, source.peerWatermark(), watermark);
         }
-        if (watermark > oldWatermark && topic.mode().pushes()) {
+        if (watermark > oldWatermark && topic.mode().pushes() && !context.isObserver()) {
+            pushToObservers(topic, origin, oldWatermark, changes);
             Strategy strategy = strategyOf(topic);
             strategy.onSegmentReceived(origin, oldWatermark, changes, source);
             if (strategy.announcesRemoteWrites()) {
@@ -224,7 +251,7 @@ public final class PushScheduler {
                                 origin,
                                 peerWatermark,
                                 topic.replica().watermark(origin)));
-        if (topic.mode().pushes()) {
+        if (topic.mode().pushes() && !topic.observers().contains(from.peer()) && !context.isObserver()) {
             strategyOf(topic).onAnnouncement(from, held, announce.hops());
         } else {
             pulls.pullMissing(from.peer(), topic, held);
@@ -246,7 +273,8 @@ public final class PushScheduler {
         PushQueue queue = link.pushes();
         queue.sendCursors(topic.name()); // creates an empty set of cursors if the topic has none
         lacking.watermarks().forEach((origin, peerWatermark) -> {
-            boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark;
+            boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark
+                    && (!context.isObserver() || origin.life().equals(context.self()));
             if (isPeerBehind && queue.isWorthSending(topic.name(), origin, peerWatermark)) {
                 queue.lower(topic.name(), origin, peerWatermark);
             }

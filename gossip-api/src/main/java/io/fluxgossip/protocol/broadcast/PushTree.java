@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -318,7 +319,11 @@ final class PushTree extends Strategy {
             lazyPeers.clear();
         }
         if (membersOnRings.isEmpty()) {
-            return computeNeighbours(tree.overlay());
+            // Members without rings count observers as vertices of their random graph.
+            Stream<NodeId> observers = degree > 0 ? topic.observers().stream() : Stream.empty();
+            return computeNeighbours(
+                    tree.overlay(),
+                    Stream.concat(peers.all().stream(), observers).sorted().toList());
         }
         // A departure splits the tree. All edges of the former neighbours become eager, which joins the parts again.
         Predicate<NodeId> hasLostNeighbour =

@@ -127,8 +127,8 @@ abstract class Strategy {
      * Returns this node's neighbours in a topology, without duplicates and names that are not peers. Also reports if
      * the topology leaves members unreachable.
      */
-    final List<NodeId> computeNeighbours(Topology topology) {
-        List<String> names = new NameList(peers.all());
+    final List<NodeId> computeNeighbours(Topology topology, List<NodeId> vertices) {
+        List<String> names = new NameList(vertices);
         if (!topology.connectsAll() && names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK) {
             reportUnreached(new Reachability(topology, context.self().name(), names).unreached());
         }
@@ -136,7 +136,7 @@ abstract class Strategy {
                 .distinct()
                 .map(name -> Collections.binarySearch(names, name))
                 .filter(index -> index >= 0)
-                .map(peers::get)
+                .map(vertices::get)
                 .toList();
     }
 

@@ -27,6 +27,8 @@ public final class CoreContext {
 
     private final SmallList<Effect> effects = new SmallList<>();
 
+    private boolean isObserver;
+
     public CoreContext(NodeConfig config, RandomGenerator random) {
         this.config = config;
         this.random = random;
@@ -143,5 +145,14 @@ public final class CoreContext {
 
     public List<Effect> takeEffects() {
         return effects.drain();
+    }
+
+    /** Whether this node is an observer, which sends only its own writes, and follows what the members hold. */
+    public boolean isObserver() {
+        return isObserver;
+    }
+
+    public void becomeObserver() {
+        isObserver = true;
     }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
  * would be lost silently.
  *
  * <p>The clocks of peers are estimated as Cristian does (<i>Probabilistic Clock Synchronization</i>, 1989), with half
- * of the round trip added. All clocks are stored as offsets from the steady time of the core, the {@code nowMillis} of
- * the methods.
+ * of the round trip added. Within the error of that, the time nearest to the own clock is used. All clocks are stored
+ * as offsets from the steady time of the core, the {@code nowMillis} of the methods.
  *
  * <p>The class also keeps the time for lifetimes. A forward <i>step</i> of the own clock means either that the machine
  * was suspended, or that the clock was set. The next clock of a peer decides: if that has advanced as well, the time

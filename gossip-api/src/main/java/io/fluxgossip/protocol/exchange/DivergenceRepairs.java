@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
@@ -16,6 +17,7 @@ import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.sketch.HashedOrigins;
 import io.fluxgossip.protocol.sketch.IncomingStateSketch;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,6 +37,10 @@ import java.util.Set;
  *
  * <p>If too much differs for a sketch, the peer's whole state is streamed instead. The requests are only queued here;
  * {@link PeerSync} sends them.
+ *
+ * <p>The sketch covers the versions before the first write that the peer does not know, as far as the remembered
+ * superseded writes allow, so it contains only what has diverged, at 28 bytes per symbol. It is given up at half a
+ * symbol per key. A segment with a requested write covers nothing else.
  */
 public final class DivergenceRepairs {
 
@@ -54,7 +60,9 @@ public final class DivergenceRepairs {
     void onDigest(PeerSync sync, OpenTopic topic, Digest digest, int stateSum) {
         Check check = sync.divergences().of(topic.name());
         checkPending(sync, topic, check);
-        boolean isComparable = stateSum != 0 && !topic.replica().hasUntrackedRefusals();
+        boolean isComparable = stateSum != 0
+                && !topic.replica().hasUntrackedRefusals()
+                && !topic.observers().contains(sync.peer());
         check.setPending(isComparable ? new PeerState(digest, stateSum) : null);
         checkPending(sync, topic, check);
     }
@@ -104,8 +112,9 @@ public final class DivergenceRepairs {
         }
         boolean expectsMore = sketch.add(symbols) && !symbols.last();
         if (sketch.isDecoded()) {
+            SketchKey key = sketch.request().key();
             check.queueRequests(
-                    topic.name(), sketch.request().key(), sketch.versionsOnlyOnPeer(), sketch.versionsOnlyLocal());
+                    topic.name(), key, sketch.versionsOnlyOnPeer(), toOffer(topic, key, sketch.versionsOnlyLocal()));
             check.setSketch(null);
         } else if (!expectsMore || sketch.isHopeless()) {
             check.setSketch(null);
@@ -122,7 +131,23 @@ public final class DivergenceRepairs {
         List<HashedVersion> offered = entries.stream()
                 .map(entry -> origins.hashedVersion(entry.origin(), entry.timestamp()))
                 .toList();
-        sync.divergences().of(topic.name()).queueRequests(topic.name(), key, List.of(), offered);
+        sync.divergences().of(topic.name()).queueRequests(topic.name(), key, List.of(), toOffer(topic, key, offered));
+    }
+
+    /** An observer offers only its own writes, and removes the others that the member lacks. */
+    private List<HashedVersion> toOffer(OpenTopic topic, SketchKey key, List<HashedVersion> onlyLocal) {
+        if (!context.isObserver()) {
+            return onlyLocal;
+        }
+        HashedOrigins origins = new HashedOrigins(key, topic.replica());
+        List<HashedVersion> own = new ArrayList<>();
+        for (HashedVersion version : onlyLocal) {
+            NodeId origin = origins.resolveOrigin(version.origin());
+            if (origin != null && !topic.following().discard(new Version(version.timestamp(), origin))) {
+                own.add(version);
+            }
+        }
+        return own;
     }
 
     /** Requests the writes that the peer has offered. */

@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.SmallSet;
 import io.fluxgossip.protocol.exchange.RunApplier.Coverage;
+import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
@@ -46,6 +47,7 @@ public final class ExchangeInitiator {
 
     private final CoreContext context;
     private final Topics topics;
+    private final ConnectionPool links;
     private final Membership membership;
     private final PushScheduler pushScheduler;
     private final Rounds rounds;
@@ -55,6 +57,7 @@ public final class ExchangeInitiator {
     public ExchangeInitiator(
             CoreContext context,
             Topics topics,
+            ConnectionPool links,
             Membership membership,
             PushScheduler pushScheduler,
             Rounds rounds,
@@ -62,6 +65,7 @@ public final class ExchangeInitiator {
             RunApplier runs) {
         this.context = context;
         this.topics = topics;
+        this.links = links;
         this.membership = membership;
         this.pushScheduler = pushScheduler;
         this.rounds = rounds;
@@ -125,6 +129,10 @@ public final class ExchangeInitiator {
             SmallSet processed = new SmallSet();
             for (DigestResponse response : responses) {
                 if (processed.add(response.topic())) {
+                    OpenTopic observed = context.isObserver() ? topics.find(response.topic()) : null;
+                    if (observed != null) {
+                        pushScheduler.setOpenAtPeer(peer, observed, true);
+                    }
                     followUps.addAll(response.read(this));
                 }
             }
@@ -267,7 +275,9 @@ public final class ExchangeInitiator {
         }
 
         private boolean mayPull() {
-            return (isInitialSync || topic.mayPull()) && topic.mayWrite(sync.peer());
+            return (isInitialSync || topic.mayPull())
+                    && topic.mayWrite(sync.peer())
+                    && !membership.isObserver(sync.peer());
         }
 
         private boolean mayPush() {
@@ -291,6 +301,9 @@ public final class ExchangeInitiator {
             if (areAllOriginsNamed) {
                 repairs.onDigest(sync, topic, theirs, stateSum);
             }
+            if (areAllOriginsNamed && context.isObserver() && (stateSum != 0 || theirs.isEmpty())) {
+                follow(theirs);
+            }
             if (mayPull() && !membership.isLeaving() && isLargeAndUnknown(digest, theirs)) {
                 // A request would have to name each origin. What the peer lacks is pushed when the stream has ended.
                 sync.fetchState(topic, Digest.EMPTY);
@@ -305,6 +318,17 @@ public final class ExchangeInitiator {
                 pushScheduler.sendLacking(sync.link(), topic, ahead, skipsRecentWrites());
             }
             return requestMissing(digest, theirs);
+        }
+
+        private void follow(Digest theirs) {
+            if (!topic.replica().holdsEvents()) {
+                List<NodeId> holders = topic.recipients().all().stream()
+                        .filter(links::isConnected)
+                        .toList();
+                topic.following()
+                        .onDigest(sync.peer(), theirs, holders)
+                        .forEach(member -> PeerSync.of(links.to(member)).wantDigest(topic.name()));
+            }
         }
 
         private boolean isLargeAndUnknown(PeerDigest digest, Digest theirs) {
@@ -326,7 +350,10 @@ public final class ExchangeInitiator {
             if (isFetching && !lacksMany) {
                 sync.dueTopics().takeBackFromPeer(topic.name());
             }
-            return lacksMany && !membership.isLeaving() && sync.dueTopics().leaveToPeer(topic.name(), ahead);
+            return lacksMany
+                    && !membership.isLeaving()
+                    && !context.isObserver()
+                    && sync.dueTopics().leaveToPeer(topic.name(), ahead);
         }
 
         private List<DigestRequest> requestMissing(PeerDigest digest, Digest theirs) {

@@ -77,6 +77,9 @@ public final class ExchangeResponder {
         membership.onMessageFrom(peer);
         membership.merge(peer, exchange.memberUpdates());
         PeerLink link = links.up(peer);
+        if (link != null && membership.isObserver(peer)) {
+            pushScheduler.feedObserver(link);
+        }
         int maxBytes = context.config().deltaBytes();
         int bytesPerTopic =
                 Math.max(1, maxBytes / Math.max(1, exchange.requests().size()));
@@ -130,7 +133,7 @@ public final class ExchangeResponder {
     /** Returns this node's own clock if it is time to send it, and 0 otherwise. An observer has no say in the time. */
     private long clockIfDue(@Nullable PeerLink link) {
         PhysicalClock clock = context.physicalClock();
-        return link != null && !membership.isObserver() && link.takeClockDue(context.nowMillis(), clock.lastSetMillis())
+        return link != null && !context.isObserver() && link.takeClockDue(context.nowMillis(), clock.lastSetMillis())
                 ? clock.ownMillis(context.nowMillis())
                 : 0;
     }
@@ -249,7 +252,9 @@ public final class ExchangeResponder {
                 repairs.onDigest(sync, topic, full.digest(), hasStateSum ? OpenTopic.comparable(full.state()) : 0);
             }
             Digest ahead = replica.originsAhead(full.digest());
-            Digest behind = replica.originsBehind(full.digest());
+            Digest behind = replica.originsBehind(full.digest())
+                    .where((origin, own) ->
+                            !membership.isObserver(peer) || origin.life().equals(peer));
             boolean areDigestsEqual = ahead.isEmpty() && behind.isEmpty();
             if (areDigestsEqual && replica.fingerprint().state() != full.state()) {
                 return diverged();

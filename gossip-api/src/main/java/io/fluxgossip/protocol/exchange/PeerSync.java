@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries that do not fit into an answer arrive as a <i>state stream</i>. Such streams run next to exchanges, in any
  * phase, and at most one for each topic.
+ *
+ * <p>A gap is requested by an exchange about its origin only. Without an answer in the usual time
+ * ({@code RttEstimator}; 0.5 s until one is measured) the node asks again, and another peer if the first has not
+ * answered. If the gap stays, it asks at the 1st, 2nd, 4th and every 8th check, up to the 64th.
  */
 public final class PeerSync implements Conversation {
 

@@ -76,7 +76,8 @@ public final class PeerSyncs implements PullRequests {
 
     @Override
     public void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo) {
-        if (context.config().pulls() && isConnectedOrMember(peer)) {
+        boolean isSource = !membership.isObserver(peer) || origin.life().equals(peer);
+        if (context.config().pulls() && isConnectedOrMember(peer) && isSource) {
             with(peer).gaps().add(topic.name(), origin, upTo);
         }
     }

@@ -140,10 +140,13 @@ public final class Rounds {
 
     // Summaries
 
-    /** A summary must replace several requests, and cannot carry the holders that subscribers of agreement need. */
+    /**
+     * A summary must replace several requests, and cannot carry the holders that subscribers of agreement need. An
+     * observer asks about each topic, also a closed one, since no member tells it that it has opened one.
+     */
     private boolean isSummaryUseful(TopicsByInterval.Group group) {
         int count = group.summarizedCount() + (hasModeSwitches() ? 1 : 0);
-        return count > 1 && group.withAgreement().isEmpty();
+        return count > 1 && group.withAgreement().isEmpty() && !context.isObserver();
     }
 
     /** The built-in topic is left out of requests until it has been written to. */
@@ -179,7 +182,7 @@ public final class Rounds {
 
     private void addIfOpenAtPeer(PeerSync sync, Collection<OpenTopic> candidates) {
         for (OpenTopic topic : candidates) {
-            if (topic.recipients().contains(sync.peer())) {
+            if (topic.recipients().contains(sync.peer()) || context.isObserver()) {
                 add(sync, topic);
             }
         }

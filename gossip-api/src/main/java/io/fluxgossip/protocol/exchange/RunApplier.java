@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.HybridClock;
 import io.fluxgossip.protocol.context.SmallList;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
@@ -35,6 +36,7 @@ public final class RunApplier {
 
     private final CoreContext context;
     private final HybridClock clock;
+    private final Membership membership;
     private final PushScheduler pushScheduler;
     private final PullRequests pulls;
 
@@ -49,9 +51,15 @@ public final class RunApplier {
         MAY_HAVE_GAPS
     }
 
-    public RunApplier(CoreContext context, HybridClock clock, PushScheduler pushScheduler, PullRequests pulls) {
+    public RunApplier(
+            CoreContext context,
+            HybridClock clock,
+            Membership membership,
+            PushScheduler pushScheduler,
+            PullRequests pulls) {
         this.context = context;
         this.clock = clock;
+        this.membership = membership;
         this.pushScheduler = pushScheduler;
         this.pulls = pulls;
     }
@@ -77,6 +85,9 @@ public final class RunApplier {
         List<Update> updates = new ArrayList<>(delta.entryCount());
         @Nullable NodeId from = isConnected ? peer : null;
         List<Run> runs = delta.heldAt(context.leaseMillis()).runs();
+        if (membership.isObserver(peer)) {
+            runs = ownWritesOf(peer, runs);
+        }
         topic.room().makeRoomFor(runs);
         for (int i = 0; i < runs.size(); i++) {
             Run received = runs.get(i);
@@ -93,7 +104,7 @@ public final class RunApplier {
             context.count(Counter.ENTRIES_DUPLICATE, outcome.duplicates());
             context.count(Counter.ENTRIES_PURGED, run.isEnd() ? outcome.applied() : 0);
             advanceClock(run);
-            if (isConnected && !outcome.purgedWrites().isEmpty()) {
+            if (isConnected && !outcome.purgedWrites().isEmpty() && !context.isObserver()) {
                 notifyOfPurged(peer, topic, run.origin(), outcome.purgedWrites());
             }
             pushScheduler.onSegmentReceived(
@@ -110,12 +121,19 @@ public final class RunApplier {
             }
         }
         reportUpdates(topic, updates);
-        boolean hasOnlyDigestAdvanced =
-                updates.isEmpty() && duplicates.size() < delta.runs().size();
+        boolean hasOnlyDigestAdvanced = updates.isEmpty() && duplicates.size() < runs.size();
         if (hasOnlyDigestAdvanced && !topic.isBuiltIn()) {
             context.add(new Effect.Changed(topic.name(), List.of())); // snapshots contain the digest
         }
         return duplicates;
+    }
+
+    /** Observers of earlier versions also send the writes of others, and how far they have purged deletes. */
+    private static List<Run> ownWritesOf(NodeId observer, List<Run> runs) {
+        return runs.stream()
+                .filter(run -> run.origin().life().equals(observer) && !run.isEnd())
+                .map(Run::alone)
+                .toList();
     }
 
     /**

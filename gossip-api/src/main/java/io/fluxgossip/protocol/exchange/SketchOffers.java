@@ -16,6 +16,13 @@ import java.util.List;
 /**
  * Sends a sketch of this node's digest: the answer to an exchange contains its first symbols, and a stream the further
  * ones. Also defines the number of symbols after which both sides give up a sketch.
+ *
+ * <p>The first symbol contains every item, so all differences are found when nothing is left of it. If the digest
+ * changes meanwhile, the sketch starts again, once. The receiver accepts at most as many differences as there are
+ * symbols, and gives up at four symbols for each origin. With {@code auto} it does so at three tenths, because a symbol
+ * is about as long as a watermark, and earlier if the numbers of origins or the counts in the symbols show that it will
+ * not succeed: {@code d} differences increase the variance of the count at place {@code i} by {@code d p (1 - p)} with
+ * {@code p = 1 / (1 + i/2)}.
  */
 final class SketchOffers {
 

@@ -81,7 +81,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         this.peers = peers;
         this.nodes = nodes;
         this.conversations = conversations;
-        this.initialSync = new InitialSync(context, peers);
+        this.initialSync = new InitialSync(context, peers.withoutObservers());
         this.reconnectAlarm = new Alarm(context, Timer.of(Timer.Kind.RECONNECT));
         this.idleAlarm = new Alarm(context, Timer.of(Timer.Kind.IDLE_CHECK));
         this.expectedAlarm = new Alarm(context, Timer.of(Timer.Kind.OPEN_EXPECTED));
@@ -368,8 +368,9 @@ public final class ConnectionPool implements PeerSelection.Connections {
     public @Nullable PeerLink nextToSync() {
         context.defer(FollowUp.CONNECTIONS);
         PeerLink next = initialSync.poll(this::isKept);
+        Peers members = peers.withoutObservers();
         if (next == null && initialSync.needsRandomPeer(kept.isEmpty())) {
-            next = to(peers.get(context.random().nextInt(peers.size())));
+            next = to(members.get(context.random().nextInt(members.size())));
         }
         if (next != null) {
             initialSync.begin(next);

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each peer whose connection is kept gets one; if no connection is kept, one random member does. The peers are taken
  * one after the other at random times, since many nodes may have started together. The node that opened a connection
  * begins, and the other one follows only if that has not shown them to be equal.
+ *
+ * <p>The other node follows after 2 s. All peers are taken within a second, or within 10 ms per member if there are
+ * few.
  */
 public final class InitialSync {
 

@@ -61,6 +61,7 @@ public final class PushQueue {
     private long pushedMillis;
     private long reportsClosedUntilMillis;
     private long feedbackUntilMillis;
+    private long fedUntilMillis;
 
     /** Number of receipt requests without an answer, and the time until which the answers are expected. */
     private int openQuestions;
@@ -301,5 +302,14 @@ public final class PushQueue {
 
     public void awaitFeedbackUntil(long millis) {
         feedbackUntilMillis = millis;
+    }
+
+    /** Sets the time until which the peer, an observer, is forwarded the writes of other nodes. */
+    public void feedUntil(long millis) {
+        fedUntilMillis = millis;
+    }
+
+    public boolean isFed(long nowMillis) {
+        return nowMillis < fedUntilMillis;
     }
 }

@@ -163,7 +163,9 @@ final class MemberGossip {
             receive(peer, claim);
         }
         heartbeats.receiveBeats(memberUpdates.beats());
-        absences.receive(peer, memberUpdates.absences(), context.nowMillis());
+        if (!table.isObserver(peer)) {
+            absences.receive(peer, memberUpdates.absences(), context.nowMillis());
+        }
         Row row = table.get(peer);
         MemberState self = local.memberState();
         if (row != null && self != null) {
@@ -225,7 +227,7 @@ final class MemberGossip {
         if (isAbsent && received.state() == MemberStatus.FAILED) {
             return; // a node that is reported as failed is not worth dialling
         }
-        if (claim.state() == MemberStatus.SUSPECTED && (wasCutOff(claim.by()) || wasJustSuspected(claim.by()))) {
+        if (claim.state() == MemberStatus.SUSPECTED && isDoubtfulAccuser(claim.by())) {
             return;
         }
         boolean isNewer = row == null || claim.supersedes(row.memberState());
@@ -258,12 +260,15 @@ final class MemberGossip {
                         - RETURN_INTERVALS * detection.interval().toMillis());
     }
 
-    /** A cut of a few seconds ends before any member has failed, but leaves accusations on both sides. */
-    private boolean wasJustSuspected(NodeId member) {
-        Row row = table.get(member);
-        return row != null
-                && row.wasSuspectedSince(context.nowMillis()
-                        - REFUTED_INTERVALS * detection.interval().toMillis());
+    /**
+     * Whether a node is an observer, or may have been cut off. A short cut ends before any member has failed, but
+     * leaves accusations on both sides.
+     */
+    private boolean isDoubtfulAccuser(NodeId node) {
+        Row row = table.get(node);
+        long sinceMillis =
+                context.nowMillis() - REFUTED_INTERVALS * detection.interval().toMillis();
+        return table.isObserver(node) || wasCutOff(node) || (row != null && row.wasSuspectedSince(sinceMillis));
     }
 
     /** Applies a state that needs no further verification, unless it is outdated or the table is full. */
@@ -389,7 +394,7 @@ final class MemberGossip {
             return false;
         }
         boolean wasMember = table.get(peer) != null;
-        if (wasMember || (!reported.isObserver() && context.config().admits(peer))) {
+        if (wasMember || context.config().admits(peer)) {
             awaitingIndirectAck.put(peer, reported);
         }
         if (!wasMember && reporter != null) {

@@ -87,6 +87,7 @@ final class MemberRounds {
             messenger.contact(target);
         }
         maybeContactFailedMember();
+        maybeProbeObserver();
         context.arm(
                 Timer.of(Timer.Kind.MEMBER_ROUND),
                 context.untilNextRound(health.scaled(detection.interval().toMillis())));
@@ -158,6 +159,15 @@ final class MemberRounds {
         double probability = Math.min(0.1 + 2.0 / (1 + present), failed.size() / Math.max(1.0, 2 * present));
         if (!failed.isEmpty() && context.random().nextDouble() < probability) {
             messenger.contact(failed.get(context.random().nextInt(failed.size())));
+        }
+    }
+
+    /** No round selects an observer, so all members together probe each of them about once per interval. */
+    private void maybeProbeObserver() {
+        List<NodeId> observers = table.presentObservers();
+        int index = observers.isEmpty() ? 0 : context.random().nextInt(1 + table.presentCount());
+        if (index < observers.size()) {
+            messenger.contact(observers.get(index));
         }
     }
 }

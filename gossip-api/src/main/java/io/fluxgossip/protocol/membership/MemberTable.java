@@ -314,6 +314,16 @@ final class MemberTable {
         return ids;
     }
 
+    List<NodeId> presentObservers() {
+        return presentObserverCount == 0
+                ? List.of()
+                : presentIds().stream().filter(this::isObserver).toList();
+    }
+
+    int presentObserverCount() {
+        return presentObserverCount;
+    }
+
     /**
      * Stores a claim about another node, after {@link #downgradeHearsay}, if its name is new or it supersedes the
      * stored state. Returns null if nothing has changed.

@@ -64,7 +64,7 @@ public final class Membership {
         peers.setLeaveTest(this::hasLeft);
         probes = new ProbeDetector(
                 context,
-                new Helpers(context, peers, nodes, selection, messenger),
+                new Helpers(context, peers.withoutObservers(), nodes, selection, messenger),
                 table,
                 suspicions,
                 health,
@@ -99,10 +99,9 @@ public final class Membership {
         local.setTags(tags);
     }
 
-    /** Whether this node is an observer. */
-    public boolean isObserver() {
-        MemberState self = local.memberState();
-        return self != null && self.isObserver();
+    /** Whether a node is an observer, also if it is not present. */
+    public boolean isObserver(NodeId node) {
+        return table.isObserver(node);
     }
 
     /** Publishes that this node has found a cluster, or else that it is the first of its own. */

@@ -131,7 +131,7 @@ public final class PeerSelection {
     /** Whether rounds go to the neighbours only, and so use no temporary connections. */
     public boolean isLarge() {
         int maxLinks = context.config().maxLinks();
-        return table.presentCount() > 2L * maxLinks
+        return table.presentCount() - table.presentObserverCount() > 2L * maxLinks
                 && maxLinks >= MIN_NEIGHBOURS
                 && context.config().selection() != Selection.UNIFORM;
     }

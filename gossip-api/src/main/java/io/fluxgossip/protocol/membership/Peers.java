@@ -36,6 +36,7 @@ public final class Peers {
     private OptionalLong earliestDepartureOfReturned = OptionalLong.empty();
 
     private @Nullable Peers withoutObservers;
+    private List<NodeId> observers = List.of();
     private Predicate<NodeId> hasLeft = node -> false;
 
     public Peers(NodeId self) {
@@ -62,8 +63,9 @@ public final class Peers {
         hash = 0;
     }
 
-    void setObservers(Set<NodeId> observers) {
-        withoutObservers().setSubsetOf(this, observers);
+    void setObservers(Set<NodeId> present) {
+        observers = present.stream().sorted().toList();
+        withoutObservers().setSubsetOf(this, present);
     }
 
     /** Returns the members that are no observers. The result follows later changes. */
@@ -72,6 +74,11 @@ public final class Peers {
             withoutObservers = new Peers(self);
         }
         return withoutObservers;
+    }
+
+    /** Returns the present observers in ascending order. */
+    public List<NodeId> observers() {
+        return observers;
     }
 
     /** Ends the absences of these members, and returns the earliest of their departures that this node saw. */

@@ -34,7 +34,8 @@ final class Suspicions {
      *
      * @param isFinal whether a final probe has used up its attempts
      * @param isReceiving whether messages of other nodes have arrived meanwhile. If not, this node may be the one that
-     *     is cut off, and its accusation stays private unless the suspicion is public already
+     *     is cut off, and its accusation stays private unless the suspicion is public already. That of an observer does
+     *     too
      */
     void suspectOrFail(NodeId member, boolean isFinal, boolean isReceiving) {
         Row row = table.get(member);
@@ -42,14 +43,15 @@ final class Suspicions {
             return;
         }
         boolean isSuspected = row.memberState().state() == MemberStatus.SUSPECTED;
-        boolean isPrivate = !isReceiving && (!isSuspected || row.isPrivate());
+        boolean mayAccuse = isReceiving && !context.isObserver();
+        boolean isPrivate = !mayAccuse && (!isSuspected || row.isPrivate());
         if (!isSuspected || isFinal) {
             changes.apply(
                     row.memberState().as(isSuspected ? MemberStatus.FAILED : MemberStatus.SUSPECTED, context.self()));
             row.setPrivate(isPrivate);
         } else if (!row.isPrivate()) {
             changes.confirmSuspicion(row, row.memberState().as(MemberStatus.SUSPECTED, context.self()));
-        } else if (isReceiving) {
+        } else if (mayAccuse) {
             changes.publish(row);
         }
     }

@@ -19,6 +19,9 @@ interface Cells {
      */
     Cells with(Slot slot, Entry entry);
 
+    /** Returns a copy without a cell, and without what {@link #with} keeps of a cell that is removed. */
+    Cells without(Slot slot, Entry cell);
+
     /** Whether there is no cell at all, not even one that readers do not see. */
     boolean isEmpty();
 

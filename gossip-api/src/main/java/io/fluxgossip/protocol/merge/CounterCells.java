@@ -153,7 +153,8 @@ final class CounterCells implements Cells {
                 .toList();
     }
 
-    CounterCells without(Entry cell) {
+    @Override
+    public CounterCells without(Slot slot, Entry cell) {
         return new CounterCells(Cell.withEntry(cells, cell.over(), CounterCell::decode));
     }
 

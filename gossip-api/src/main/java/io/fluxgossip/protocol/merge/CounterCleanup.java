@@ -118,7 +118,7 @@ final class CounterCleanup implements CellCleanup {
     public void releaseKeptCells() {
         for (Slot slot : overdueSlots()) {
             for (Entry cell : cellsOf(slot).removedBeforeBase()) {
-                store.replace(slot, cellsOf(slot).without(cell), cell.over());
+                store.replace(slot, cellsOf(slot).without(slot, cell), cell.over());
             }
             if (!cellsOf(slot).hasRemovedCells()) {
                 removedSinceMillis.remove(slot);

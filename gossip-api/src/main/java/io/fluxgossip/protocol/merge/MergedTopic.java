@@ -153,6 +153,10 @@ public final class MergedTopic {
                     && (entry == null || entry.isTombstone())
                     && isCell(previous)) {
                 cleanup.onValueRemoved(update, entry == null ? lastWriterOf(update.key()) : entry.origin());
+                if (update.dropped() && replica != null && replica.sendsOwnWritesOnly()) {
+                    Slot slot = Slot.fromCellKey(previous.key()); // An observer gives up what the members lack.
+                    store.replace(slot, store.cellsOf(slot.key()).without(slot, previous), previous.over());
+                }
             }
         }
         return applyCells(cellUpdates.stream().flatMap(MergedTopic::cellAfter).toList());

@@ -94,6 +94,11 @@ final class RegisterCells implements Cells {
     }
 
     @Override
+    public RegisterCells without(Slot slot, Entry cell) {
+        return new RegisterCells(Cell.withEntry(cells, cell.over(), RegisterCell::decode), Stream.empty());
+    }
+
+    @Override
     public boolean isEmpty() {
         return cells.isEmpty();
     }

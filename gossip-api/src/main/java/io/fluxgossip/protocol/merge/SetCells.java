@@ -27,9 +27,16 @@ record SetCells(HashTrie<Bytes, RegisterCells> registers, int size, long checksu
 
     @Override
     public SetCells with(Slot slot, Entry entry) {
-        RegisterCells before = registerOf(slot.element());
-        RegisterCells after = before.with(slot, entry);
-        int added = (after.isShown() ? 1 : 0) - (before.isShown() ? 1 : 0);
+        return withRegister(slot, registerOf(slot.element()).with(slot, entry));
+    }
+
+    @Override
+    public SetCells without(Slot slot, Entry cell) {
+        return withRegister(slot, registerOf(slot.element()).without(slot, cell));
+    }
+
+    private SetCells withRegister(Slot slot, RegisterCells after) {
+        int added = (after.isShown() ? 1 : 0) - (registerOf(slot.element()).isShown() ? 1 : 0);
         return new SetCells(
                 registers.with(slot.element(), after.isEmpty() ? null : after),
                 size + added,

@@ -52,7 +52,12 @@ public final class Arrival implements Wait.Machine {
                 && (version.origin().equals(topic.writer())
                         || TopicWaits.isKeyKnown(topic, version)
                         || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, version, false)))
-                && !topic.droppedValues().mayLack(version);
+                && !isInDoubt(topic, version);
+    }
+
+    private static boolean isInDoubt(OpenTopic topic, Version version) {
+        return topic.droppedValues().mayLack(version)
+                || (!version.origin().equals(topic.writer()) && topic.replica().isEndedCell(version));
     }
 
     @Override
@@ -77,7 +82,7 @@ public final class Arrival implements Wait.Machine {
         if (topic.open.replica().holdsEvents()) {
             return false;
         }
-        if (topic.open.droppedValues().mayLack(version)) {
+        if (isInDoubt(topic.open, version)) {
             topic.awaitChange(wait.wake);
         }
         if (inquiries.isEmpty()) {

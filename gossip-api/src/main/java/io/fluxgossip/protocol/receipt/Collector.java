@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the collector holds the requester's state before the round, so does each member that holds the collector's.
  *   <li>If the requester holds the collector's state after the round, it holds what the collector has from the members.
  * </ul>
+ *
+ * <p>The answer has a bit for each member. A requester inquires of the remaining members itself, and of all if two
+ * collectors are late or one has purged tombstones within a minute.
  */
 final class Collector {
 

@@ -103,6 +103,11 @@ public final class Confirmations {
         OpenTopic topic = parts.topics.find(request.topic());
         if (target != null) {
             parts.router.forwardRequest(peer, target, request);
+            if (topic != null
+                    && topic.observers().contains(peer)
+                    && topic.recipients().contains(target)) {
+                parts.transfer.compare(target, topic); // The observer cannot push its write there, and no member does.
+            }
         } else if (request.collection() != 0 && topic != null && topic.mayRead(peer)) {
             collectors
                     .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))

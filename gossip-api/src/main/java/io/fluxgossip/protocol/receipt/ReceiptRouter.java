@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  *
  * <p>Relays need stable connections. If all nodes ask all members at once, each connection that a relay opens replaces
  * one on which answers are due, and no answer arrives. So a node whose connections are congested asks directly, and
- * opens none for others.
+ * opens none for others. A connection with an open question is not replaced for a second.
  */
 final class ReceiptRouter {
 

@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A proof by watermarks only shows that the target has reached the watermarks of the source. It is used for event
  * topics, and for members that cannot compare keys.
+ *
+ * <p>A range has about 16 keys, and a page 256 ranges. Writes that the member lacks are pushed if they are late. A
+ * member that has confirmed one state is asked only about the keys written since. An unanswered question is repeated
+ * after 200 ms, and that pause doubles after every ten repetitions, up to 3.2 s.
  */
 final class StateProof {
 

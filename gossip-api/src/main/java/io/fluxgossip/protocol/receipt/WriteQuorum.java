@@ -45,11 +45,11 @@ final class WriteQuorum implements Wait.Machine {
     WriteQuorum(Wait wait, TopicWaits topic, Version version, Quorum quorum, @Nullable Set<NodeId> selected) {
         this.wait = wait;
         this.topic = topic;
-        this.version = version;
+        this.version = topic.open.replica().heldWrites().afterRestamping(version);
         this.quorum = quorum;
         this.selected = selected;
-        arrival = new Arrival(wait, topic, version);
-        poll = wait.parts.writes.poll(topic.open, version, wait.wake);
+        arrival = new Arrival(wait, topic, this.version);
+        poll = wait.parts.writes.poll(topic.open, this.version, wait.wake);
         tally = new Tally(wait, topic.open, quorum, poll);
     }
 

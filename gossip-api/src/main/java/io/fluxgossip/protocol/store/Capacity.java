@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether entries fit into a {@link Replica}, by the limits of its topic and the heap budget. It also sums up
  * the received entries that did not fit, so that they are requested again only when there is room for them.
+ *
+ * <p>Every 30 s the node checks whether there is room for a sixteenth of the refused entries, and then requests them
+ * again. With less room it does so at the 1st, 2nd, 4th, 8th... check, and with none only if some of them may have been
+ * deleted or have expired. A peer asks a full node what it needs before it pushes older entries.
  */
 public final class Capacity {
 
@@ -48,7 +52,8 @@ public final class Capacity {
     private Limits limits;
 
     private boolean isPartial;
-    private Predicate<Entry> replacesOtherEntries = entry -> false;
+    private @Nullable Predicate<Entry> replacesOtherEntries;
+    private int writerCount = 2;
 
     // The received entries that were refused since the last call of forgetRefused: the limits that they exceeded, the
     // number of their keys, and the smallest need of a new key and of a larger value.
@@ -69,10 +74,19 @@ public final class Capacity {
 
     /**
      * Sets the test for received entries that make others unnecessary, as cells of a merging topic can. Those others
-     * are removed soon, so such an entry needs no room, up to twice the limits of the topic.
+     * are removed soon, so such an entry needs no room, up to the limits of the topic once for each writer.
      */
     public void setReplacementTest(Predicate<Entry> test) {
         replacesOtherEntries = test;
+    }
+
+    boolean hasReplacementTest() {
+        return replacesOtherEntries != null;
+    }
+
+    /** Sets the number of other members, each of which may have an entry for a key until it is removed. */
+    public void setPeerCount(int peers) {
+        writerCount = 2 + peers;
     }
 
     /**
@@ -207,8 +221,9 @@ public final class Capacity {
     }
 
     private boolean isAdmittedAsReplacement(Entry entry) {
-        return valueCount() / 2 < limits.maxKeys()
-                && keyIndex.bytes() / 2 < limits.maxBytes()
+        return replacesOtherEntries != null
+                && valueCount() / writerCount < limits.maxKeys()
+                && keyIndex.bytes() / writerCount < limits.maxBytes()
                 && keyIndex.heapAccount().budget().hasRoomWithReserve()
                 && replacesOtherEntries.test(entry);
     }

@@ -115,13 +115,23 @@ public final class HeldWrites {
                 .keyHash());
     }
 
+    /** Returns the version that stands for a write: a lower one if {@link Restamping} has moved it, else its own. */
+    public Version afterRestamping(Version version) {
+        OptionalLong keyHash = keyHashOf(version);
+        HashedWrite last = keyHash.isPresent() ? lastWriteOf(keyHash.getAsLong()) : null;
+        return last != null && last.version().compareTo(version) < 0 ? last.version() : version;
+    }
+
     /**
      * Returns a write in the form in which a member is asked whether it holds it. The write is marked as ended if its
-     * key has no visible value on this node.
+     * key has no visible value on this node, unless this node has dropped it and its owner is present.
      */
     public HashedWrite toHashedWrite(long keyHash, Version version) {
         HashedWrite last = lastWriteOf(keyHash);
-        return new HashedWrite(keyHash, version, last == null || last.ended());
+        boolean isOnlyDropped = last != null
+                && mayHaveDropped(last.version())
+                && keyIndex.histories().members().isPresent(last.version().origin());
+        return new HashedWrite(keyHash, version, last == null || (last.ended() && !isOnlyDropped));
     }
 
     /**

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Refused writes.</b> A write that is refused because of a limit keeps the watermark of its origin before it.
  * That ends when the write is received again and stored, or when a newer write to its key supersedes it.
+ *
+ * <p>The watermarks of the last 16,384 retired origins are remembered, and at most 1,024 origins are listed only for
+ * refused writes. If a peer lists a retired origin with a gap, this node answers that the gap contains nothing current,
+ * since no other node could fill it. After a divergence, one node may list an origin that another has retired. So a
+ * peer whose digest lacks an origin that is gone is assumed to know all of it ({@link ExpectedPeerState}).
  */
 final class Histories {
 
@@ -284,6 +289,11 @@ final class Histories {
                 updateRanges(history, ranges -> ranges.truncate(upTo, history.lastTimestampUpTo(upTo)));
             }
         }
+    }
+
+    /** Forgets that anything after {@code upTo} was received of one history. */
+    void truncate(History history, long upTo) {
+        updateRanges(history, ranges -> ranges.truncate(upTo, upTo));
     }
 
     /** Forgets which writes were refused, so that peers send them again. */

@@ -8,7 +8,9 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.table.EntryTable;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -397,6 +399,31 @@ final class KeyIndex {
         removeEntry(held);
         recordPurged(write, history);
         return Update.dropped(held);
+    }
+
+    /** Removes a write of a history, and returns the update unless it is a dormant tombstone or is not held. */
+    Optional<Update> discard(History history, long timestamp) {
+        Optional<Entry> held = Optional.ofNullable(history.find(timestamp));
+        held.ifPresent(this::removeEntry);
+        for (DormantTombstone dormant : history.dormantTombstones().between(timestamp - 1, timestamp)) {
+            history.removeDormant(timestamp);
+            deletedKeys.remove(dormant.keyHash());
+            fingerprint.addToState(-versionHash(history, timestamp));
+            dormantCount = deletedKeys.size();
+        }
+        histories.retireIfFinished(history);
+        return held.map(Update::dropped);
+    }
+
+    /** Removes all that follows a timestamp in a history. What those writes have superseded is missing afterwards. */
+    List<Update> rewind(History history, long upTo) {
+        List<Long> later = new ArrayList<>();
+        history.forEachTimestampAfter(upTo, later::add);
+        histories.truncate(history, upTo);
+        superseded.clear();
+        return later.stream()
+                .flatMap(timestamp -> discard(history, timestamp).stream())
+                .toList();
     }
 
     /**

@@ -17,6 +17,8 @@ import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,8 @@ public final class Replica implements Store {
     private final Capacity capacity;
     private final RunMerge merge;
     private final DeltaBuilder deltaBuilder;
+    private boolean sendsOwnWritesOnly;
+
     private final ExpectedPeerState expectedPeerState;
 
     private Replica(String topic, NodeId self, Limits limits, boolean holdsEvents) {
@@ -159,7 +163,11 @@ public final class Replica implements Store {
 
     /** Returns the builder of deltas with the entries that a peer lacks. */
     public DeltaBuilder deltaBuilder() {
-        return deltaBuilder;
+        if (!sendsOwnWritesOnly) {
+            return deltaBuilder;
+        }
+        return new DeltaBuilder(
+                historiesToSend(), origin -> origin.life().equals(writer.life()) ? historyForSending(origin) : null);
     }
 
     /** Returns a view that computes what a peer with a given digest should hold, to detect divergence. */
@@ -201,6 +209,37 @@ public final class Replica implements Store {
     /** Returns a live view of the histories of all origins that are not retired. */
     public NavigableMap<NodeId, History> histories() {
         return keyIndex.histories().listed();
+    }
+
+    /** Returns those of the {@link #histories} that peers are sent. */
+    NavigableMap<NodeId, History> historiesToSend() {
+        if (!sendsOwnWritesOnly) {
+            return histories();
+        }
+        NavigableMap<NodeId, History> own = new TreeMap<>(histories());
+        own.keySet().removeIf(origin -> !origin.life().equals(writer.life()));
+        return own;
+    }
+
+    /** Leaves the writes of other nodes out of all answers and streams, as an observer has to. */
+    public void sendOwnWritesOnly() {
+        sendsOwnWritesOnly = true;
+    }
+
+    public boolean sendsOwnWritesOnly() {
+        return sendsOwnWritesOnly;
+    }
+
+    /** Removes a write without a trace, and returns the update if it was held as an entry. */
+    public Optional<Update> discard(Version version) {
+        History history = histories().get(version.origin());
+        return history == null ? Optional.empty() : keyIndex.discard(history, version.timestamp());
+    }
+
+    /** Removes the writes of an origin after a watermark, and forgets that they were received. */
+    public List<Update> rewind(NodeId origin, long watermark) {
+        History history = histories().get(origin);
+        return history == null ? List.of() : keyIndex.rewind(history, watermark);
     }
 
     // Origins
@@ -329,6 +368,14 @@ public final class Replica implements Store {
      */
     public boolean hasRefusedWrites() {
         return keyIndex.histories().hasRefusedWrites();
+    }
+
+    /** Returns whether a write is a cell that has ended here. The cell that contains it may not have arrived. */
+    public boolean isEndedCell(Version version) {
+        return capacity.hasReplacementTest()
+                && heldWrites().keyHashOf(version).stream()
+                        .anyMatch(keyHash ->
+                                heldWrites().toHashedWrite(keyHash, version).ended());
     }
 
     /** Returns whether so many writes were refused that not all of their versions are remembered. */

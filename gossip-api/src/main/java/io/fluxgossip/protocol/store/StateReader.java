@@ -80,7 +80,7 @@ public final class StateReader implements PieceReader {
             LongUnaryOperator toLeaseMillis) {
         this.topic = topic;
         this.ends = ends;
-        this.histories = replica == null ? new TreeMap<>() : replica.histories();
+        this.histories = replica == null ? new TreeMap<>() : replica.historiesToSend();
         this.peerDigest = peerDigest;
         this.pieceBytes = pieceBytes;
         this.maxEntryWireBytes = maxEntryWireBytes;

@@ -54,6 +54,11 @@ final class SupersededLog {
         size = Math.max(size, nextIndex);
     }
 
+    void clear() {
+        nextIndex = 0;
+        size = 0;
+    }
+
     /** Returns the hash of the key of a superseded write; empty if it is not remembered. Searches the newest first. */
     OptionalLong keyHashOf(Version version) {
         for (int age = 1; age <= size; age++) {

@@ -10,6 +10,11 @@ import io.fluxgossip.protocol.message.DigestRequest;
  *
  * <p>About one in a hundred missing versions is a false positive, so its entry is not sent. Each exchange uses another
  * salt and therefore has other false positives.
+ *
+ * <p>The segments of the answer cover everything that the peer holds between two of their entries, so watermarks
+ * advance as usual. None covers a delete that the peer has forgotten. Digests are compared instead if the peer finds
+ * nothing although the fingerprints differ, if the entries do not fit into one answer, or if the filters of an exchange
+ * would take more than 256 KiB.
  */
 public final class VersionFilter {
 

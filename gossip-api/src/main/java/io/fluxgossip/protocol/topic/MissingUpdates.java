@@ -24,6 +24,9 @@ import java.util.function.Predicate;
  * <p>This node learns of such updates from an exchange, or from an announcement: a message with watermarks but no
  * entries. In both cases the peer is called an <i>announcer</i>. Overdue updates are requested from one announcer after
  * the other. If none is left, a later exchange repairs them.
+ *
+ * <p>If a peer names an origin only by its hash and this node does not know it, it is left for as long as pushes take,
+ * and then requested.
  */
 public final class MissingUpdates {
 

@@ -63,7 +63,7 @@ public final class OpenTopic {
     private final CoreContext context;
     private final Peers peers;
 
-    /** The members that receive updates: {@link #peers} without {@link #excludedPeers}. */
+    /** The members that receive updates: {@link #peers} without observers and {@link #excludedPeers}. */
     private final Peers recipients;
 
     /** The members that may not read the topic, or have reported that they do not have it open. */
@@ -86,6 +86,7 @@ public final class OpenTopic {
     private final DroppedValues droppedValues;
     private final OwnedEntries owned;
     private final Room room;
+    private final Following following;
 
     /** The position of the journal; null if the topic is not durable. */
     private @Nullable JournalCursor journal;
@@ -122,13 +123,15 @@ public final class OpenTopic {
         this.droppedValues = new DroppedValues(context, config.name(), replica, peers);
         this.owned = new OwnedEntries(context, config.name(), replica, peers);
         this.room = new Room(context, config.name(), replica, peers, owned, expiries, this::onUpdates);
+        this.following = new Following(context, this);
         this.mode = config.mode();
         this.peers = peers;
         this.recipients = new Peers(context.self());
         excludeUnauthorized(peers.all());
-        recipients.setSubsetOf(peers, excludedPeers);
+        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
         replica.setMembers(new Members());
         replica.capacity().setPartial(config.isPartial());
+        replica.capacity().setPeerCount(peers.size());
         if (config.isDurable()) {
             replica.assumeUnknownDeletes();
             tombstones.assumeMissedDeletes();
@@ -145,7 +148,7 @@ public final class OpenTopic {
 
         @Override
         public boolean mayHaveMissedDeletes() {
-            return tombstones.mayHaveMissedDeletes();
+            return tombstones.mayHaveMissedDeletes() && !context.isObserver();
         }
     }
 
@@ -225,13 +228,14 @@ public final class OpenTopic {
 
     /** Updates recipients, owners and tombstones after members have joined or departed. */
     public void onMembersChanged() {
-        if (config.isDurable() && !peers.arrived().isEmpty()) {
+        if (config.isDurable() && !peers.observers().containsAll(peers.arrived())) {
             tombstones.assumeMissedDeletes();
         }
         excludedPeers.removeAll(peers.departed());
         excludeUnauthorized(peers.arrived());
-        recipients.setSubsetOf(peers, excludedPeers);
+        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
         replica.onMembersChanged(peers.arrived(), peers.departed());
+        replica.capacity().setPeerCount(peers.size());
         peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
         if (owned.onMembersChanged()) {
             List<Update> updates = owned.processDue();
@@ -286,6 +290,16 @@ public final class OpenTopic {
         return recipients;
     }
 
+    /** Returns the observers that may read the topic and are not known to have it closed. */
+    public List<NodeId> observers() {
+        List<NodeId> all = peers.observers();
+        return all.isEmpty()
+                ? all
+                : all.stream()
+                        .filter(observer -> !excludedPeers.contains(observer))
+                        .toList();
+    }
+
     /**
      * Records whether a peer has this topic open, and returns whether that has changed. A peer that opens a durable
      * topic may restore entries whose deletes it has missed.
@@ -295,10 +309,10 @@ public final class OpenTopic {
         if (!hasChanged) {
             return false;
         }
-        recipients.setSubsetOf(peers, excludedPeers);
+        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
         if (!isOpen) {
             agreement.onClosedAtPeer(peer);
-        } else if (config.isDurable()) {
+        } else if (config.isDurable() && !peers.observers().contains(peer)) {
             tombstones.assumeMissedDeletes();
         }
         return true;
@@ -350,6 +364,11 @@ public final class OpenTopic {
     /** Returns the part that makes room for writes, and has refused entries sent again. */
     public Room room() {
         return room;
+    }
+
+    /** Returns the part that removes from an observer what the members do not hold. */
+    public Following following() {
+        return following;
     }
 
     /** Returns the part that restores the values of owners that have returned. */

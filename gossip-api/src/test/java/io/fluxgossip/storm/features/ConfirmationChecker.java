@@ -67,7 +67,8 @@ final class ConfirmationChecker implements Checker {
                         Ack.of(3),
                         Ack.holders().orAlone())
                 .get(variant);
-        long listed = 1L + caller.node.currentMembers().size();
+        // "On a node that is joining, those at the end of its join count."
+        long listed = caller.isJoining() ? 1 : 1L + caller.node.currentMembers().size();
         long needed = List.of(listed, 1L, listed / 2 + 1, 2L, 3L, 1L).get(variant);
         boolean isEasy = world.calmFor() > 4_000 && holders.size() == members.size() && members.size() >= needed;
         Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);

@@ -31,7 +31,7 @@ enum Feature {
     AWAIT(40),
     CONVERGED(40),
     VIEWS(40),
-    OBSERVERS(0),
+    OBSERVERS(25),
     /** Topics start in any mode and with any reconciliation, and are switched. */
     MODES(50),
 

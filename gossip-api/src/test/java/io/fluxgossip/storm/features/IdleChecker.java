@@ -112,14 +112,8 @@ final class IdleChecker {
         // "Only if the summary differs, each topic is compared on its own", and it does while a member is full.
         if (topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
                 && world.members().stream().noneMatch(Instance::isHeapFull)) {
-            double exchanges = world.instances().stream()
-                            .mapToDouble(this::exchangesPerSecond)
-                            .sum()
-                    * WINDOW;
-            double ofMembers = world.members().stream()
-                            .mapToDouble(this::exchangesPerSecond)
-                            .sum()
-                    * WINDOW;
+            double exchanges = expectedExchanges(world.instances());
+            double ofMembers = expectedExchanges(world.members());
             String kind =
                     world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
             holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
@@ -135,6 +129,12 @@ final class IdleChecker {
                 .filter(entry -> !entry.getValue())
                 .forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
         return found;
+    }
+
+    /** Adds that "all members together probe each observer about once per interval". */
+    private double expectedExchanges(List<Instance> starters) {
+        int observers = world.instances().size() - world.members().size();
+        return (starters.stream().mapToDouble(this::exchangesPerSecond).sum() + observers) * WINDOW;
     }
 
     /**

@@ -144,13 +144,15 @@ final class World implements AutoCloseable {
 
     /** Whether a running member has lately been taken for failed, or been unknown to another because of a fault. */
     boolean wasSplitLately() {
-        return splitAt > now() - SPREAD || isSplit();
+        splitAt = isSplit() ? now() : splitAt;
+        return splitAt > now() - SPREAD;
     }
 
     private boolean isSplit() {
         List<Instance> joined =
                 members().stream().filter(member -> !member.isJoining()).toList();
-        return Math.max(cutAt, splitAt) >= now() - TICK && !areAllListed(joined);
+        // A dial that began during a silent cut takes 10 s to time out.
+        return Math.max(cutAt + 10_000, splitAt) >= now() - TICK && !areAllListed(joined);
     }
 
     /** Whether members were apart for longer than this, in an absence that has not ended before that time. */

@@ -1,6 +1,7 @@
 package io.fluxgossip.rsocket.wire;
 
 import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +12,19 @@ final class TopicListFormat {
 
     private static final int TOPICS = 1 << Tags.SHIFT | Tags.LENGTH;
 
+    private static final int FAILURES = 2 << Tags.SHIFT | Tags.LENGTH;
+    private static final int HAS_FAILURES = 3 << Tags.SHIFT | Tags.VARINT;
+
+    private static final int MEMBER = 1 << Tags.SHIFT | Tags.LENGTH;
+    private static final int AGE = 2 << Tags.SHIFT | Tags.VARINT;
+
     private static final int NAME = 1 << Tags.SHIFT | Tags.LENGTH;
     private static final int KIND = 2 << Tags.SHIFT | Tags.VARINT;
     private static final int MODE = 3 << Tags.SHIFT | Tags.LENGTH;
     private static final int KEYS = 4 << Tags.SHIFT | Tags.VARINT;
     private static final int BYTES = 5 << Tags.SHIFT | Tags.VARINT;
     private static final int WRITABLE = 6 << Tags.SHIFT | Tags.VARINT;
+    private static final int TTL = 7 << Tags.SHIFT | Tags.VARINT;
 
     private static final int MAX_MODE_BYTES = 3 * TopicList.MAX_MODE_CHARS;
 
@@ -32,6 +40,15 @@ final class TopicListFormat {
 
     static void write(TopicList list, FieldWriter out) {
         list.topics().forEach(topic -> out.nested(TOPICS, topic, TopicListFormat::writeTopic));
+        List<TopicList.Failure> failed = list.failed();
+        if (failed != null) {
+            failed.forEach(failure -> out.nested(FAILURES, failure, TopicListFormat::writeFailure));
+            out.flag(HAS_FAILURES, true);
+        }
+    }
+
+    private static void writeFailure(TopicList.Failure failure, FieldWriter out) {
+        out.nested(MEMBER, failure.member(), MemberStateFormat::write).number(AGE, failure.ageMillis());
     }
 
     private static void writeTopic(TopicInfo topic, FieldWriter out) {
@@ -40,19 +57,36 @@ final class TopicListFormat {
                 .text(MODE, topic.mode())
                 .number(KEYS, topic.keys())
                 .number(BYTES, topic.bytes())
-                .flag(WRITABLE, topic.isWritable());
+                .flag(WRITABLE, topic.isWritable())
+                .number(TTL, topic.ttlMillis());
     }
 
     static TopicList read(FieldReader in) {
         List<TopicInfo> topics = new ArrayList<>();
+        List<TopicList.Failure> failed = new ArrayList<>();
+        boolean hasFailures = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
-            if (tag == TOPICS) {
-                in.nested(TopicListFormat::readTopic).ifPresent(topics::add);
-            } else {
-                in.skip(tag);
+            switch (tag) {
+                case TOPICS -> in.nested(TopicListFormat::readTopic).ifPresent(topics::add);
+                case FAILURES -> failed.add(in.nested(TopicListFormat::readFailure));
+                case HAS_FAILURES -> hasFailures = in.flag();
+                default -> in.skip(tag);
             }
         }
-        return new TopicList(topics);
+        return new TopicList(topics, hasFailures ? failed : null);
+    }
+
+    private static TopicList.Failure readFailure(FieldReader in) {
+        MemberState member = null;
+        long ageMillis = 0;
+        for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
+            switch (tag) {
+                case MEMBER -> member = in.nested(MemberStateFormat::read);
+                case AGE -> ageMillis = in.number("age of a failure");
+                default -> in.skip(tag);
+            }
+        }
+        return new TopicList.Failure(in.required("failed member", member), ageMillis);
     }
 
     /** Returns empty for a topic without a name, or of a kind that a later version has added. */
@@ -63,6 +97,7 @@ final class TopicListFormat {
         long keys = 0;
         long bytes = 0;
         boolean isWritable = false;
+        long ttlMillis = 0;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case NAME -> name = in.topic();
@@ -71,11 +106,12 @@ final class TopicListFormat {
                 case KEYS -> keys = in.number("keys of a topic");
                 case BYTES -> bytes = in.number("bytes of a topic");
                 case WRITABLE -> isWritable = in.flag();
+                case TTL -> ttlMillis = in.number("lifetime of a topic");
                 default -> in.skip(tag);
             }
         }
         return !name.isEmpty() && kind < KINDS.size()
-                ? Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable))
+                ? Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis))
                 : Optional.empty();
     }
 }

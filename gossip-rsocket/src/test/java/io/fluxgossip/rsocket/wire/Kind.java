@@ -75,13 +75,19 @@ enum Kind {
                         any.clock(),
                         any.flag()
                                 ? null
-                                : new TopicList(any.list(() -> new TopicInfo(
-                                        any.topic(),
-                                        List.of(TopicInfo.Kind.values()).get(any.index() % 5),
-                                        "sync",
-                                        any.number(),
-                                        any.number(),
-                                        any.flag())))));
+                                : new TopicList(
+                                        any.list(() -> new TopicInfo(
+                                                any.topic(),
+                                                List.of(TopicInfo.Kind.values()).get(any.index() % 5),
+                                                "sync",
+                                                any.number(),
+                                                any.number(),
+                                                any.flag(),
+                                                any.number())),
+                                        any.flag()
+                                                ? null
+                                                : any.list(() ->
+                                                        new TopicList.Failure(any.memberState(), any.number())))));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
             case ANNOUNCE -> new Tell(new Announce(any.topic(), any.digest(), any.hops()));

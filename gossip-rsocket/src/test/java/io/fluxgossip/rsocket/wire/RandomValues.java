@@ -197,7 +197,7 @@ final class RandomValues {
         return new Beat(origin(), Math.max(1, number()));
     }
 
-    private MemberState memberState() {
+    MemberState memberState() {
         NodeId member = origin();
         return memberState(member, reporter(member));
     }

@@ -105,7 +105,16 @@ final class ReferenceEncoder {
                                 .setMode(topic.mode())
                                 .setKeys(topic.keys())
                                 .setBytes(topic.bytes())
-                                .setWritable(topic.isWritable())));
+                                .setWritable(topic.isWritable())
+                                .setTtlMillis(topic.ttlMillis())));
+                if (answer.topics().failed() != null) {
+                    list.setHasFailures(true);
+                    answer.topics()
+                            .failed()
+                            .forEach(failure -> list.addFailures(Proto.Failure.newBuilder()
+                                    .setMember(memberState(failure.member()))
+                                    .setAgeMillis(failure.ageMillis())));
+                }
             }
             return out.setAnswer(
                     isNone(answer.memberUpdates())
