@@ -419,6 +419,24 @@ class ShardsTest {
         assertThat(log).containsExactly("start n2");
     }
 
+    @Test
+    void singletonThatHasCompletedRunsAgainAfterItHasAlsoRunElsewhere() {
+        cluster.nodes().forEach(node -> {
+            node.singleton("job")
+                    .run(stop -> Mono.fromRunnable(() -> log.add(node.id().name())))
+                    .subscribe();
+            cluster.advance(ofSeconds(5));
+        });
+        cluster.partition("n1");
+        cluster.advance(ofSeconds(60));
+        assertThat(log).hasSize(2).startsWith("n1");
+
+        cluster.heal();
+        cluster.advance(ofSeconds(60));
+
+        assertThat(log).hasSize(3).endsWith("n1");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void workThatWritesItsOwnRowIsRestartedWithABackoffThatAnotherWriterEnds(boolean removesItFirst) {

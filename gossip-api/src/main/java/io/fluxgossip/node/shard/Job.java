@@ -119,14 +119,18 @@ final class Job<K, V> {
         return false;
     }
 
-    /** Signals the work to stop, and cancels it after the limit. Work that has not started never does. */
+    /**
+     * Signals the work to stop, and cancels it after the limit. Work that has not started never does, and work that has
+     * completed no longer counts as finished.
+     */
     void stop() {
         boolean isRunning;
         synchronized (this) {
-            if (isStopping || phase == Phase.ENDED) {
+            boolean hasEffect = !isStopping && phase != Phase.ENDED;
+            isStopping = true;
+            if (!hasEffect) {
                 return;
             }
-            isStopping = true;
             isRunning = phase == Phase.RUNNING;
             phase = isRunning ? phase : Phase.ENDED;
         }

@@ -73,6 +73,7 @@ final class Jobs<K, V> {
         if (round != coordination.round()) {
             round = coordination.round();
             jobs.values().forEach(Job::stop);
+            affected.addAll(jobs.keySet());
         }
         if (!coordination.assignment().equals(assignment)) {
             assignment = coordination.assignment();

@@ -35,7 +35,8 @@ record Pace(
     Pace afterRun(long start, long end, @Nullable Throwable cause) {
         Pace earlier = start - endMillis < MEMORY_MILLIS && end - start < MEMORY_MILLIS ? this : NONE;
         boolean isShort = end - start <= (cause == null ? OWN_CHANGE_MILLIS : RECOVERY_MILLIS);
-        int shortRuns = isShort ? earlier.runs + 1 : 1;
+        boolean hasRecovered = cause == null && earlier.failures > 0;
+        int shortRuns = isShort && !hasRecovered ? earlier.runs + 1 : 1;
         return cause == null
                 ? new Pace(shortRuns, 0, 0, null, start, end)
                 : new Pace(

@@ -290,6 +290,13 @@ final class WorkChecker implements Checker {
                 && topics.keySet().stream()
                         .anyMatch(
                                 other -> changedAt(other) >= since || (unlistedAt(other) >= since && !start.isRestart));
+        // "Work moves, also when a candidate leaves or disposes its subscription": the one that was to keep it.
+        mayHaveMoved |= starts.stream()
+                .anyMatch(other -> other.row.equals(start.row)
+                        && !other.instance.equals(start.instance)
+                        && other.endedAt >= previous.stoppedAt
+                        && changedAt(other.instance) >= previous.stoppedAt
+                        && previous.stoppedAt >= 0);
         // "Only work that may have run twice is restarted, once."
         long splitSince = start.isRestart && previous.isRestart ? previous.at - World.TICK : since;
         return mayHaveMoved || Math.max(unlistedAt(start.instance), unlistedAt(previous.instance)) >= splitSince;
