@@ -3,10 +3,13 @@ package io.fluxgossip.codec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Names;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -21,7 +24,8 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
 
     private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
     private static final String JACKSON_3 = "tools.jackson.core:jackson-databind (Jackson 3)";
-    private static final ClassValue<Checks> CHECKS = JsonFormat.perClass(type -> new Checks());
+    private static final Pattern ONE_PROPERTY = Pattern.compile("(?s)\\{\"[^\"]*\":(.*)}");
+    private static final PerClass<Checks> CHECKS = new PerClass<>(type -> new Checks());
 
     /**
      * See {@link io.fluxgossip.Codec#json(Class)}. Jackson 3 is also unusable if the application has older annotations.
@@ -53,21 +57,68 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         }
     }
 
+    /**
+     * Encodes an object that may be a key, or be compared in a set. It keeps the bytes that are written without
+     * Kotlin's module, unless they are not read back.
+     */
     Bytes encode(T object) {
-        byte[] json = format.write(object);
+        JsonFormat<T> withModule = format.withKotlinModule();
+        if (isStrict || withModule == format) {
+            return encode(format, object);
+        }
+        boolean isKept = Arrays.equals(format.write(object), withModule.write(object)) || survivesAsKey(object);
+        return encode(isKept ? format : withModule, object);
+    }
+
+    /** Encodes a key, whose bytes do not depend on whether the application has Kotlin's module. */
+    public Bytes encodeKey(T key) {
+        return encode(format, key);
+    }
+
+    /** Encodes a value with the mapper that reads it. */
+    public Bytes encodeValue(T value) {
+        return encode(isStrict ? format : format.withKotlinModule(), value);
+    }
+
+    private boolean survivesAsKey(T object) {
+        try {
+            return survives(format, object);
+        } catch (RuntimeException unreadable) {
+            return false;
+        }
+    }
+
+    private Bytes encode(JsonFormat<T> writer, T object) {
+        byte[] json = writer.write(object);
         if (isStrict) {
-            T read = format.read(json);
-            if (!Arrays.equals(json, format.write(read))) {
+            T read = read(writer, json);
+            if (!Arrays.equals(json, writer.write(read))) {
                 throw new IllegalArgumentException("it would be read back differently: " + read);
             }
         } else {
-            CHECKS.get(format.rawType()).check(format, object, json);
+            CHECKS.get(format.rawType()).check(format, writer, object, json);
         }
         return Bytes.wrap(json);
     }
 
+    /**
+     * Without its module, a value class of Kotlin is written as an object with one property; the module reads that
+     * value.
+     */
+    private static <T> T read(JsonFormat<T> format, byte[] json) {
+        try {
+            return format.read(json);
+        } catch (RuntimeException unreadable) {
+            Matcher wrapped = ONE_PROPERTY.matcher(new String(json, StandardCharsets.UTF_8));
+            if (PropertyAliases.hasAnnotation(format.rawType(), "kotlin.jvm.JvmInline") && wrapped.matches()) {
+                return format.read(wrapped.group(1).getBytes(StandardCharsets.UTF_8));
+            }
+            throw unreadable;
+        }
+    }
+
     T decode(Bytes bytes) {
-        return format.read(bytes.toArray());
+        return read(format, bytes.toArray());
     }
 
     /** Returns the other bytes under which this key may be stored; see {@link JsonFormat#otherEncodingsOf}. */
@@ -93,7 +144,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
      */
     static <T> boolean survives(JsonFormat<T> format, T object) {
         byte[] json = format.write(object);
-        T read = format.read(json);
+        T read = read(format, json);
         if (read == null || !Arrays.equals(sorted(json), sorted(format.write(read)))) {
             return false;
         }
@@ -123,7 +174,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         private volatile boolean hasCheckedKey;
 
         /** Tests the first objects, and then each that is twice as large as any before: size is a reason, too. */
-        <T> void check(JsonFormat<T> codec, T object, byte[] json) {
+        <T> void check(JsonFormat<T> codec, JsonFormat<T> writer, T object, byte[] json) {
             if (isUnreadable || (testCount.get() >= FIRST_OBJECTS && json.length <= 2L * largest)) {
                 return;
             }
@@ -134,7 +185,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
                         codec);
             }
             try {
-                if (!survives(codec, object)) {
+                if (!survives(writer, object)) {
                     isUnreadable = true;
                     LOG.warn(
                             "{} reads back another value than it has written. Give each property a setter or a parameter of the constructor, or use a record; mark fields that need not be stored as transient; avoid properties of type Object, and subclasses without @JsonTypeInfo; add jackson-module-kotlin for Kotlin classes; use Instant for times with a zone. Codec.strictJson refuses values that it would write differently",

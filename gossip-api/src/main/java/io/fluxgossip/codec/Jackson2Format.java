@@ -36,8 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads one type with Jackson 2, set up like the defaults of Jackson 3. Kotlin's module is used for reading
- * only, so that its presence does not change the bytes.
+ * Writes and reads one type with Jackson 2, set up like the defaults of Jackson 3. Only the reader has Kotlin's module,
+ * whose presence must not change the bytes of keys.
  */
 record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType) implements JsonFormat<T> {
 
@@ -47,21 +47,21 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
             "com.fasterxml.jackson.datatype.jdk8.Jdk8Module",
             "com.fasterxml.jackson.module.paramnames.ParameterNamesModule");
 
-    private static final ClassValue<JsonMapper> STANDARD =
-            JsonFormat.perClass(type -> builder(type).build());
+    private static final PerClass<JsonMapper> STANDARD =
+            new PerClass<>(type -> builder(type).build());
 
-    private static final ClassValue<JsonMapper> READERS =
-            JsonFormat.perClass(type -> JsonFormat.kotlinModule("com.fasterxml.jackson", type)
+    private static final PerClass<JsonMapper> READERS =
+            new PerClass<>(type -> JsonFormat.kotlinModule("com.fasterxml.jackson", type)
                     .map(kotlin -> builder(type)
                             .addModule((com.fasterxml.jackson.databind.Module) kotlin)
                             .build())
                     .orElse(STANDARD.get(type)));
 
-    private static final ClassValue<JsonMapper> AS_IN_3 = JsonFormat.perClass(type -> builder(type)
+    private static final PerClass<JsonMapper> AS_IN_3 = new PerClass<>(type -> builder(type)
             .addModule(new SimpleModule().setSerializerModifier(new PropertiesAsIn3()))
             .build());
 
-    private static final ClassValue<JsonMapper> AS_IN_FIRST_RELEASE = JsonFormat.perClass(
+    private static final PerClass<JsonMapper> AS_IN_FIRST_RELEASE = new PerClass<>(
             type -> builder(type).addModule(Jackson2Values.asInFirstRelease()).build());
 
     static <T> JsonFormat<T> standard(Class<T> type) {
@@ -178,6 +178,11 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
                     })
                     : property;
         }
+    }
+
+    @Override
+    public JsonFormat<T> withKotlinModule() {
+        return mapper == reader ? this : new Jackson2Format<>(reader, reader, rawType);
     }
 
     @Override

@@ -31,21 +31,21 @@ import tools.jackson.databind.type.TypeFactory;
 /**
  * Writes and reads one type with Jackson 3.
  *
- * @param reader the mapper, or a copy with Kotlin's module, whose presence must not change the bytes that are written
+ * @param reader the mapper, or a copy with Kotlin's module, whose presence must not change the bytes of keys
  */
 public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaType type) implements JsonFormat<T> {
 
-    private static final ClassValue<JsonMapper> STANDARD =
-            JsonFormat.perClass(type -> builder(type).build());
-    private static final ClassValue<JsonMapper> SORTED = JsonFormat.perClass(type -> SortedJson.mapper(builder(type)));
+    private static final PerClass<JsonMapper> STANDARD =
+            new PerClass<>(type -> builder(type).build());
+    private static final PerClass<JsonMapper> SORTED = new PerClass<>(type -> SortedJson.mapper(builder(type)));
 
-    private static final ClassValue<JsonMapper> READERS = JsonFormat.perClass(type -> JsonFormat.kotlinModule(
+    private static final PerClass<JsonMapper> READERS = new PerClass<>(type -> JsonFormat.kotlinModule(
                     "tools.jackson", type)
             .map(kotlin -> builder(type).addModule((JacksonModule) kotlin).build())
             .orElse(STANDARD.get(type)));
 
     /** The mappers that write keys as Jackson 2 does from 2.20 on, and before that. */
-    private static final ClassValue<List<JsonMapper>> AS_IN_2 = JsonFormat.perClass(type -> Stream.of(true, false)
+    private static final PerClass<List<JsonMapper>> AS_IN_2 = new PerClass<>(type -> Stream.of(true, false)
             .map(namesLikeFields -> builder(type)
                     .configure(MapperFeature.FIX_FIELD_NAME_UPPER_CASE_PREFIX, namesLikeFields)
                     .addModule(new SimpleModule().setSerializerModifier(new OrderAsIn2()))
@@ -117,6 +117,11 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
     @Override
     public T read(byte[] json) {
         return reader.readValue(json, type);
+    }
+
+    @Override
+    public JsonFormat<T> withKotlinModule() {
+        return mapper == reader ? this : new Jackson3Format<>(reader, reader, type);
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes and reads one type with one version of Jackson. */
@@ -20,6 +19,9 @@ public interface JsonFormat<T> {
     byte[] write(T object);
 
     T read(byte[] json);
+
+    /** Returns the format that writes with Kotlin's module as it reads with it; this one if there is no such module. */
+    JsonFormat<T> withKotlinModule();
 
     /** Returns the name of a type within this key whose elements have no fixed order; empty if there is none. */
     Optional<String> unorderedPartOf(Object key);
@@ -65,16 +67,6 @@ public interface JsonFormat<T> {
         return Stream.of(Set.class, Map.class).anyMatch(kind -> kind.isAssignableFrom(type))
                 && Stream.of(SortedSet.class, EnumSet.class, SortedMap.class, EnumMap.class)
                         .noneMatch(kind -> kind.isAssignableFrom(type));
-    }
-
-    /** Keeps a value with each class. A shared mapper would keep the classes of applications that have ended. */
-    static <V> ClassValue<V> perClass(Function<Class<?>, V> value) {
-        return new ClassValue<>() {
-            @Override
-            protected V computeValue(Class<?> type) {
-                return value.apply(type);
-            }
-        };
     }
 
     /**

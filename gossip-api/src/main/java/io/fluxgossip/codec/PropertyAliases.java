@@ -11,12 +11,16 @@ import java.util.stream.Stream;
 
 /**
  * Finds the other names under which a property may have been written. Jackson before 2.20 names the accessors of a
- * field {@code eTag} "ETag", and Kotlin's {@code isActive} is written as "active" without Kotlin's module.
+ * field {@code eTag} "ETag", and Kotlin's {@code isActive} is written as "active" without Kotlin's module. Without it,
+ * annotations of parameters are ignored too, and the getter of a value class or an internal property adds a suffix to
+ * the name.
  */
 final class PropertyAliases {
 
     private static final Pattern SETTER_WITH_TWO_CAPITALS = Pattern.compile("set(\\p{Lu})(\\p{Lu}.*)");
     private static final Pattern KOTLIN_BOOLEAN = Pattern.compile("(?:is|set)(\\p{Lu})(.*)");
+
+    private static final Pattern KOTLIN_GETTER = Pattern.compile("get([^-$]+)(.*)");
 
     private PropertyAliases() {}
 
@@ -31,10 +35,22 @@ final class PropertyAliases {
         if (twoCapitals.matches()) {
             return List.of(twoCapitals.group(1) + twoCapitals.group(2), decapitalized(twoCapitals));
         }
+        Class<?> type = member.getDeclaringClass();
+        if (!hasAnnotation(type, "kotlin.Metadata")) {
+            return List.of();
+        }
         Matcher kotlinBoolean = KOTLIN_BOOLEAN.matcher(name);
-        return kotlinBoolean.matches() && isKotlin(member.getDeclaringClass())
-                ? List.of(decapitalized(kotlinBoolean))
-                : List.of();
+        return Stream.concat(
+                        kotlinBoolean.matches() ? Stream.of(decapitalized(kotlinBoolean)) : Stream.empty(),
+                        parameterIndex < 0 ? Stream.empty() : namesOfGetters(type, name))
+                .toList();
+    }
+
+    private static Stream<String> namesOfGetters(Class<?> type, String field) {
+        return Stream.of(type.getDeclaredMethods())
+                .map(method -> KOTLIN_GETTER.matcher(method.getName()))
+                .filter(getter -> getter.matches() && getter.group(1).equalsIgnoreCase(field))
+                .map(getter -> field + getter.group(2));
     }
 
     private static String decapitalized(Matcher name) {
@@ -51,8 +67,8 @@ final class PropertyAliases {
                 .orElse("");
     }
 
-    private static boolean isKotlin(Class<?> type) {
+    static boolean hasAnnotation(Class<?> type, String name) {
         return Stream.of(type.getDeclaredAnnotations())
-                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
+                .anyMatch(annotation -> annotation.annotationType().getName().equals(name));
     }
 }

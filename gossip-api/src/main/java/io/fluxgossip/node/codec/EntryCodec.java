@@ -143,7 +143,12 @@ public final class EntryCodec<K, V> {
     private <T> Bytes encode(String role, Codec<T> codec, T object, @Nullable Bytes key) {
         Objects.requireNonNull(object, role);
         try {
-            return codec.encode(object);
+            if (codec instanceof Codecs.Json<T> json && role.equals("key")) {
+                return json.json().encodeKey(object);
+            }
+            return codec instanceof Codecs.Json<T> json && key != null
+                    ? json.json().encodeValue(object)
+                    : codec.encode(object);
         } catch (Throwable fault) {
             throw new CodecException(
                     "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec
