@@ -24,7 +24,6 @@ import java.util.concurrent.Callable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.netty.resources.LoopResources;
-import reactor.netty.tcp.TcpResources;
 
 /** Creates {@link Seeds} from the SRV records of a DNS name. */
 public final class DnsSeeds {
@@ -59,9 +58,13 @@ public final class DnsSeeds {
         return Seeds.lookedUp(
                 name,
                 Mono.using(
-                        () -> newResolver(servers),
-                        resolver -> resolve(resolver, name, searchDomains),
-                        DnsNameResolver::close));
+                                OneEventLoop::new,
+                                loop -> Mono.using(
+                                        () -> newResolver(loop, servers),
+                                        resolver -> resolve(resolver, name, searchDomains),
+                                        DnsNameResolver::close),
+                                OneEventLoop::release)
+                        .subscribeOn(OneEventLoop.NEW_THREAD));
     }
 
     /**
@@ -83,8 +86,7 @@ public final class DnsSeeds {
                 .onErrorResume(failure -> inSearchDomains.switchIfEmpty(Mono.error(failure)));
     }
 
-    private static DnsNameResolver newResolver(DnsServerAddressStreamProvider servers) {
-        LoopResources resources = TcpResources.get();
+    private static DnsNameResolver newResolver(LoopResources resources, DnsServerAddressStreamProvider servers) {
         EventLoopGroup loops = resources.onClient(LoopResources.DEFAULT_NATIVE);
         return new DnsNameResolverBuilder(loops.next())
                 .datagramChannelType(resources.onChannelClass(DatagramChannel.class, loops))

@@ -1,9 +1,14 @@
 package io.fluxgossip.rsocket;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -29,33 +34,43 @@ final class OneEventLoop implements LoopResources {
         thread.start();
     });
 
+    // Guarded by this class
     private static @Nullable LoopResources current;
-    private static int users;
+    private static final List<EventLoop> LOOP_OF_EACH_USER = new ArrayList<>();
 
-    private final LoopResources shared = acquire();
-    private final EventLoopGroup group = shared.onServer(DEFAULT_NATIVE);
-    private final EventLoopGroup loop = group.next();
+    private final LoopResources shared;
+    private final EventLoopGroup group;
+    private final EventLoop loop;
     private final AtomicBoolean isReleased = new AtomicBoolean();
 
-    private static synchronized LoopResources acquire() {
+    /** Takes the loop with the fewest users. {@code group.next()} would skip some, since Netty also calls it. */
+    OneEventLoop() {
+        synchronized (OneEventLoop.class) {
+            shared = currentOrNew();
+            group = shared.onServer(DEFAULT_NATIVE);
+            loop = (EventLoop) StreamSupport.stream(group.spliterator(), /* parallel= */ false)
+                    .min(Comparator.comparingInt(one -> Collections.frequency(LOOP_OF_EACH_USER, one)))
+                    .orElseThrow();
+            LOOP_OF_EACH_USER.add(loop);
+        }
+    }
+
+    private static LoopResources currentOrNew() {
         if (current == null) {
             current = LoopResources.create("gossip-io", DEFAULT_IO_WORKER_COUNT, /* daemon= */ true);
         }
-        users++;
         return current;
     }
 
-    private static synchronized void releaseShared() {
-        if (--users == 0) {
-            Objects.requireNonNull(current).disposeLater().onErrorComplete().subscribe();
-            current = null;
-        }
-    }
-
-    /** Ends the use by this node. The threads of an unused group finish their tasks first. */
+    /** Ends this use. The threads of an unused group finish their tasks first. */
     void release() {
-        if (isReleased.compareAndSet(false, true)) {
-            releaseShared();
+        synchronized (OneEventLoop.class) {
+            if (isReleased.compareAndSet(false, true)
+                    && LOOP_OF_EACH_USER.remove(loop)
+                    && LOOP_OF_EACH_USER.isEmpty()) {
+                shared.disposeLater().onErrorComplete().subscribe();
+                current = null;
+            }
         }
     }
 

@@ -140,4 +140,15 @@ class DnsSeedsTest {
             Cluster.awaitMet(first, "second");
         }
     }
+
+    @Test
+    void aLookupRunsOnTheEventLoopsOfTheNodes() {
+        targets = List.of(new Address("shop-0.shop.test", 7_400));
+        String thread = seeds("_gossip._tcp.shop.test")
+                .addresses()
+                .map(found -> Thread.currentThread().getName())
+                .blockFirst(LIMIT);
+
+        assertThat(thread).startsWith("gossip-io");
+    }
 }
