@@ -2,26 +2,72 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
+import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.mvstore.JournalDump.Value;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The lines that {@code gossip store --dump} prints and {@code --restore} reads: a JSON object for each value. */
+/**
+ * The lines that {@code store --dump} and {@code get --json} print, and that {@code store --restore} and {@code import}
+ * read: a JSON object for each value.
+ */
 final class DumpLines {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final String TTL = "ttlMillis";
 
+    private static final String EXPIRES = "expires";
+    private static final String OWNED = "owned";
+
+    /**
+     * A line to import.
+     *
+     * @param expires the end of the lifetime; null if there is none, or if only {@code ttlMillis} is known
+     */
+    record Imported(
+            Bytes key,
+            Bytes value,
+            long ttlMillis,
+            @Nullable Instant expires,
+            boolean isOwned) {}
+
     private DumpLines() {}
+
+    /** Returns the row of {@code get --details} for the result of {@link io.fluxgossip.Topic#entry}. */
+    static ObjectNode details(Entry entry) {
+        Bytes value = Objects.requireNonNull(entry.value());
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        put(line, "key", entry.key());
+        put(line, "value", value);
+        line.put("by", entry.origin().name()).put("at", JsonLines.time(entry.version()));
+        Lease lease = entry.lease();
+        if (lease != null && lease.isTimed()) {
+            long left = Math.max(1, lease.endMillis());
+            line.put(TTL, left)
+                    .put(
+                            EXPIRES,
+                            Instant.ofEpochMilli(System.currentTimeMillis())
+                                    .plusMillis(left)
+                                    .toString());
+        }
+        return (entry.isOwned() ? line.put(OWNED, true) : line).put("bytes", value.size());
+    }
 
     static String write(Value value) {
         ObjectNode line = JsonNodeFactory.instance.objectNode().put("topic", value.topic());
@@ -43,23 +89,52 @@ final class DumpLines {
     }
 
     /**
-     * Reads all values, and skips blank lines.
+     * Reads all values of a dump.
      *
      * @throws BadArgumentException naming the first line that is wrong, and why
      */
     static List<Value> read(Utf8Lines in) throws IOException {
-        List<Value> values = new ArrayList<>();
+        return read(in, "--dump", DumpLines::value);
+    }
+
+    /** Reads the lines of {@code get --json} or of a dump. Those of other topics become empty elements. */
+    static List<Optional<Imported>> readFor(String topic, Utf8Lines in) throws IOException {
+        return read(
+                in,
+                "get --json or store --dump",
+                line -> line.has("topic") && !text(line, "topic").equals(topic)
+                        ? Optional.empty()
+                        : Optional.of(imported(line)));
+    }
+
+    private static <T> List<T> read(Utf8Lines in, String writer, Function<JsonNode, T> parser) throws IOException {
+        List<T> values = new ArrayList<>();
         for (String json = in.next(); json != null; json = in.next()) {
             if (!json.isBlank()) {
                 try {
-                    values.add(value(JSON.readTree(json)));
-                } catch (JacksonException | IllegalArgumentException wrong) {
+                    values.add(parser.apply(JSON.readTree(json)));
+                } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
                     throw new BadArgumentException(
-                            "line " + in.number() + " is none that --dump has written: " + wrong.getMessage());
+                            "line " + in.number() + " is none that " + writer + " has written: " + wrong.getMessage());
                 }
             }
         }
         return values;
+    }
+
+    private static Imported imported(JsonNode line) {
+        if (line.has("value") && !line.get("value").isString()) {
+            throw new IllegalArgumentException(
+                    "'value' must be a text; counters, sets and siblings cannot be imported");
+        }
+        Bytes key = bytes(line, "key");
+        Bytes value = bytes(line, "value");
+        if (key.size() + value.size() > Limits.MAX_ENTRY_BYTES) {
+            throw new IllegalArgumentException("key and value have more than " + Limits.MAX_ENTRY_BYTES + " bytes");
+        }
+        Instant expires = line.has(EXPIRES) ? Instant.parse(text(line, EXPIRES)) : null;
+        return new Imported(
+                key, value, ttlMillis(line), expires, line.path(OWNED).asBoolean(false));
     }
 
     private static Value value(JsonNode line) {
@@ -79,7 +154,7 @@ final class DumpLines {
     }
 
     private static Bytes bytes(JsonNode line, String name) {
-        return line.has(name)
+        return line.has(name) || !line.has(name + "Base64")
                 ? Bytes.utf8(text(line, name))
                 : Bytes.wrap(Base64.getDecoder().decode(text(line, name + "Base64")));
     }

@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
@@ -22,14 +23,15 @@ import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.TopicInfo.Kind;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The cluster as a command sees it: the reports of the members, and topics whose keys and values are plain bytes. */
@@ -67,13 +69,40 @@ final class ObservedCluster {
     }
 
     private void warnOf(MemberTopics.Status status, String text) {
-        List<String> names = reports.stream()
+        if (!membersWith(status).isEmpty()) {
+            warn(text + String.join(", ", membersWith(status)));
+        }
+    }
+
+    private List<String> membersWith(MemberTopics.Status status) {
+        return reports.stream()
                 .filter(report -> report.status() == status)
                 .map(report -> report.member().name())
                 .toList();
-        if (!names.isEmpty()) {
-            warnings.accept(text + String.join(", ", names));
-        }
+    }
+
+    /** Prints a line on standard error. */
+    void warn(String line) {
+        warnings.accept(line);
+    }
+
+    /** Returns the shortest lifetime that a member declares for the values or events of a topic. */
+    private Optional<Duration> lifetimeOf(String topic) {
+        return reportsOf(topic).stream()
+                .map(TopicInfo::ttlMillis)
+                .filter(millis -> millis > 0)
+                .min(Comparator.naturalOrder())
+                .map(Duration::ofMillis);
+    }
+
+    void warnOfLifetime(String topic, String consequence) {
+        lifetimeOf(topic)
+                .ifPresent(ttl -> warn("topic '" + topic + "' declares a lifetime of " + ttl + ", but " + consequence));
+    }
+
+    /** Whether {@link #kindOf} has only assumed the kind. */
+    boolean isKindUnknown(String topic) {
+        return reportsOf(topic).isEmpty();
     }
 
     List<MemberTopics> reports() {
@@ -94,7 +123,7 @@ final class ObservedCluster {
         if (kinds.size() > 1) {
             throw new CommandFailedException("the members have opened topic '" + topic + "' as " + kinds);
         }
-        if (kinds.isEmpty() && reports.stream().noneMatch(one -> one.status() == MemberTopics.Status.EARLIER_VERSION)) {
+        if (kinds.isEmpty() && membersWith(MemberTopics.Status.EARLIER_VERSION).isEmpty()) {
             throw notOpen(topic);
         }
         return kinds.isEmpty() ? Kind.VALUES : kinds.get(0);
@@ -102,7 +131,8 @@ final class ObservedCluster {
 
     private CommandFailedException notOpen(String topic) {
         return new CommandFailedException(
-                "no member has topic '" + topic + "' open, or " + node.id().name() + " may not read it");
+                (membersWith(MemberTopics.Status.NO_ANSWER).isEmpty() ? "no member" : "no member that has answered")
+                        + " has topic '" + topic + "' open, or " + node.id().name() + " may not read it");
     }
 
     static String nameOf(Kind kind) {
@@ -113,7 +143,7 @@ final class ObservedCluster {
     ReadableTopic<Bytes, ?> readable(String name) {
         return ready(
                 switch (kindOf(name)) {
-                    case VALUES -> values(name);
+                    case VALUES -> open(name);
                     case COUNTERS -> node.topic(unlimited(TopicSpec.counter(name, BYTES)));
                     case SETS -> node.topic(unlimited(TopicSpec.set(name, BYTES, BYTES)));
                     case SIBLINGS -> node.topic(unlimited(TopicSpec.siblings(name, BYTES, BYTES)));
@@ -123,10 +153,11 @@ final class ObservedCluster {
     }
 
     EventTopic<Bytes> events(String name) {
-        return node.topic(unlimited(TopicSpec.events(name, BYTES)));
+        EventSpec<Bytes> spec = unlimited(TopicSpec.events(name, BYTES));
+        return node.topic(lifetimeOf(name).map(spec::keep).orElse(spec));
     }
 
-    private Topic<Bytes, Bytes> values(String name) {
+    private Topic<Bytes, Bytes> open(String name) {
         return node.topic(unlimited(TopicSpec.of(name, BYTES, BYTES)));
     }
 
@@ -139,59 +170,91 @@ final class ObservedCluster {
         return topic;
     }
 
-    /**
-     * Writes to a topic of values, and waits until the members that have it open hold the write. The topic is read
-     * first, so that the write is newer than the present value whatever the clock of this machine says.
-     */
-    ObjectNode write(String name, Function<Topic<Bytes, Bytes>, Mono<Version>> write) {
+    /** Opens a topic of plain values like {@link #readable}, or fails with this reason if it has another kind. */
+    Topic<Bytes, Bytes> values(String name, String reason) {
         if (kindOf(name) != Kind.VALUES) {
-            throw new CommandFailedException(
-                    "topic '" + name + "' has " + nameOf(kindOf(name)) + "; only values can be written");
+            throw new CommandFailedException("topic '" + name + "' has " + nameOf(kindOf(name)) + "; " + reason);
         }
+        return ready(open(name));
+    }
+
+    /**
+     * Opens a topic of values for writing. It is read first, so that a write is newer than the present value whatever
+     * the clock of this machine says.
+     */
+    Topic<Bytes, Bytes> writable(String name) {
         if (name.startsWith("shards/")) {
             throw new CommandFailedException("topic '" + name + "' belongs to a singleton or to shards");
         }
         if (!reportsOf(name).stream().allMatch(TopicInfo::isWritable)) {
             throw new CommandFailedException(node.id().name() + " has no right to write to topic '" + name + "'");
         }
-        Topic<Bytes, Bytes> topic = ready(values(name));
-        Held held = write.apply(topic)
-                .flatMap(version -> topic.whenHeldBy(version, Ack.holders(), timeout))
+        return values(name, "only values can be written");
+    }
+
+    /** Performs a write, and waits until the members that have the topic open hold it. */
+    ObjectNode confirm(Topic<Bytes, Bytes> topic, Mono<Version> write) {
+        Held held = write.flatMap(version -> topic.whenHeldBy(version, Ack.holders(), timeout))
                 .onErrorMap(NotHeldException.class, this::describe)
                 .blockOptional()
                 .orElseThrow();
-        ObjectNode result =
-                Output.row().put("topic", name).put("version", held.version().toString());
-        ArrayNode holders = result.putArray("heldBy");
-        held.by().stream()
-                .filter(member -> !member.equals(node.id().name()))
-                .sorted()
-                .forEach(holders::add);
+        List<String> holders = holdersOf(held);
         if (holders.isEmpty()) {
-            throw notOpen(name);
+            throw notOpen(topic.name());
         }
+        ObjectNode result = Output.row()
+                .put("topic", topic.name())
+                .put("version", held.version().toString());
+        holders.forEach(result.putArray("heldBy")::add);
         return result.put("result", "held by " + holders.size() + (holders.size() == 1 ? " member" : " members"));
     }
 
     /**
-     * Replaces the library's message, which says that the write stays on this node: the copy of a command is lost when
-     * the command exits.
+     * Performs writes, and waits until the members that have the topic open hold all. The receipts of the last write
+     * name the reason of a refusal; a converged state also covers the writes before it.
      */
-    private CommandFailedException describe(NotHeldException failure) {
-        Held held = failure.held();
-        List<String> holders = held.by().stream()
+    void confirmAll(Topic<Bytes, Bytes> topic, Flux<Version> writes) {
+        Version last = writes.last().blockOptional().orElseThrow();
+        confirm(topic, Mono.just(last));
+        await(
+                topic.converged(Ack.holders()).any(state -> state.digest().covers(last)),
+                "a member may have refused values because of a limit, which its log names: not all are confirmed");
+    }
+
+    private List<String> holdersOf(Held held) {
+        return held.by().stream()
                 .filter(member -> !member.equals(node.id().name()))
                 .sorted()
                 .toList();
-        return new CommandFailedException("the write is held by " + (holders.isEmpty() ? "no member" : holders)
-                + ", and not by " + held.missing()
-                + (held.missing().containsValue(Receipt.FULL) ? "; the log of a full member names its limit" : ""));
+    }
+
+    /**
+     * Replaces the library's message, which says that the write stays on this node: the copy of a command is lost when
+     * the command exits. Only a refusal shows that a member lacks the write.
+     */
+    private CommandFailedException describe(NotHeldException failure) {
+        Held held = failure.held();
+        Object holders = holdersOf(held).isEmpty() ? "no member" : holdersOf(held);
+        String limit = held.missing().containsValue(Receipt.FULL) ? "; the log of a full member names its limit" : "";
+        boolean isKnown =
+                held.missing().values().stream().allMatch(receipt -> receipt.isRefusal() && receipt != Receipt.GONE);
+        return new CommandFailedException(
+                isKnown
+                        ? "the write is held by " + holders + ", and not by " + held.missing() + limit
+                        : "the outcome is unknown: the write is confirmed by " + holders + ", and may yet reach "
+                                + held.missing() + limit);
     }
 
     /** Switches the mode of a topic, and leaves when the members have received the switch. */
     void switchMode(String name, Function<ReplicatedTopic, Mono<Mode>> change) {
         ReplicatedTopic topic = kindOf(name) == Kind.EVENTS ? ready(events(name)) : readable(name);
-        change.apply(topic)
+        Mono.defer(() -> change.apply(topic))
+                .onErrorMap(
+                        IllegalArgumentException.class,
+                        slow -> new CommandFailedException(slow.getMessage()
+                                + (lifetimeOf(name).isEmpty()
+                                        ? ", which is assumed because no member reports it"
+                                        : "")))
                 .then(node.leave(timeout))
                 .onErrorMap(
                         NotHandedOverException.class,

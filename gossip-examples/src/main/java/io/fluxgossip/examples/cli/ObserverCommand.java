@@ -83,6 +83,10 @@ abstract class ObserverCommand implements Callable<Integer> {
     /** Checks the arguments before a connection is opened; throws {@link IllegalArgumentException} if one is wrong. */
     void checkArguments() {}
 
+    final boolean isJson() {
+        return json;
+    }
+
     @Override
     public Integer call() {
         try (GossipNode node = start()) {

@@ -8,6 +8,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -68,7 +69,8 @@ final class Output {
         }
         List<List<String>> lines = new ArrayList<>();
         lines.add(Stream.of(columns).map(name -> name.toUpperCase(Locale.ROOT)).toList());
-        rows.forEach(row -> lines.add(cells(row, columns)));
+        rows.forEach(row -> lines.add(
+                Stream.of(columns).map(name -> cell(row, name).orElse("-")).toList()));
         int[] widths = new int[columns.length];
         lines.forEach(line -> Arrays.setAll(
                 widths,
@@ -98,11 +100,14 @@ final class Output {
     }
 
     private static List<String> cells(ObjectNode row, String... columns) {
-        return Stream.of(columns)
-                .filter(name -> row.has(name) || row.has(name + BASE64))
-                .map(name -> row.has(name) ? text(row.get(name)) : "base64:" + text(row.get(name + BASE64)))
-                .map(Output::printable)
-                .toList();
+        return Stream.of(columns).flatMap(name -> cell(row, name).stream()).toList();
+    }
+
+    private static Optional<String> cell(ObjectNode row, String name) {
+        return Optional.ofNullable(row.get(name))
+                .map(Output::text)
+                .or(() -> Optional.ofNullable(row.get(name + BASE64)).map(value -> "base64:" + text(value)))
+                .map(Output::printable);
     }
 
     private static String text(JsonNode value) {

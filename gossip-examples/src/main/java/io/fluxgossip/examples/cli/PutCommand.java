@@ -1,7 +1,9 @@
 package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.Put;
+import io.fluxgossip.Topic;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Limits;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -17,9 +19,18 @@ final class PutCommand extends TopicCommand {
 
     @Parameters(
             index = "2",
+            arity = "0..1",
             paramLabel = "VALUE",
             description = "The value as the codec of the topic writes it, such as JSON.")
-    private String value = "";
+    private Optional<String> text = Optional.empty();
+
+    @Option(
+            names = "--value-file",
+            paramLabel = "FILE",
+            description = "Write the bytes of this file instead of VALUE; - is standard input.")
+    private Optional<String> file = Optional.empty();
+
+    private Bytes value = Bytes.utf8("");
 
     @Option(
             names = "--ttl",
@@ -31,7 +42,16 @@ final class PutCommand extends TopicCommand {
     void checkArguments() {
         super.checkArguments();
         how();
-        if ((key + value).contains("\ufffd")) {
+        if (text.isPresent() == file.isPresent()) {
+            throw new IllegalArgumentException("either VALUE or --value-file is required, and not both");
+        }
+        value = text.map(Bytes::utf8)
+                .orElseGet(() -> new InputFile(file.orElseThrow())
+                        .read(in -> Bytes.wrap(in.readNBytes(Limits.MAX_ENTRY_BYTES + 1))));
+        if (value.size() > Limits.MAX_ENTRY_BYTES) {
+            throw new IllegalArgumentException("the value has more than " + Limits.MAX_ENTRY_BYTES + " bytes");
+        }
+        if ((key + text.orElse("")).contains("\ufffd")) {
             throw new IllegalArgumentException(
                     "the key or value is not text in the encoding of this locale; set LC_ALL=C.UTF-8");
         }
@@ -43,7 +63,11 @@ final class PutCommand extends TopicCommand {
 
     @Override
     int run(ObservedCluster observed, Output out) {
-        out.line(observed.write(topic(), topic -> topic.put(Bytes.utf8(key), Bytes.utf8(value), how())), "result");
+        Topic<Bytes, Bytes> topic = observed.writable(topic());
+        if (ttl.isEmpty()) {
+            observed.warnOfLifetime(topic(), "this value never ends without --ttl");
+        }
+        out.line(observed.confirm(topic, topic.put(Bytes.utf8(key), value, how())), "result");
         return 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxgossip.examples.cli;
 
+import io.fluxgossip.Topic;
 import io.fluxgossip.model.Bytes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,7 +16,8 @@ final class RemoveCommand extends TopicCommand {
 
     @Override
     int run(ObservedCluster observed, Output out) {
-        out.line(observed.write(topic(), topic -> topic.remove(Bytes.utf8(key))), "result");
+        Topic<Bytes, Bytes> topic = observed.writable(topic());
+        out.line(observed.confirm(topic, topic.remove(Bytes.utf8(key))), "result");
         return 0;
     }
 }

@@ -3,9 +3,8 @@ package io.fluxgossip.examples.cli;
 import static java.util.Comparator.reverseOrder;
 import static java.util.Map.Entry.comparingByValue;
 
-import io.fluxgossip.Change;
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
-import io.fluxgossip.Explanation;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -14,7 +13,6 @@ import io.fluxgossip.examples.page.Frame.Traffic;
 import io.fluxgossip.examples.page.Readings;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeClosedException;
-import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
 import java.util.List;
@@ -51,22 +49,15 @@ final class ThreeUses implements AutoCloseable {
 
     private volatile Rooms rooms = new Rooms(List.of(), "", USERS);
     private volatile String lastMove = "";
-    private volatile @Nullable String held;
     private volatile @Nullable String converged;
-    private volatile List<String> waitingFor = List.of();
     private final Map<String, Cost> costs = new ConcurrentHashMap<>();
 
-    /**
-     * What the page shows. {@code held} and {@code converged} are the colour on the first node, and in its converged
-     * state.
-     */
+    /** What the page shows. {@code converged} is the colour in the converged state of the first node. */
     record Results(
             Rooms rooms,
             String lastMove,
             Map<String, Cost> costs,
-            @Nullable String held,
-            @Nullable String converged,
-            List<String> waitingFor) {}
+            @Nullable String converged) {}
 
     /** The rooms by their number of users, as one node sees them, and the number of all users. */
     record Rooms(List<Room> ranking, String node, int users) {}
@@ -89,28 +80,15 @@ final class ThreeUses implements AutoCloseable {
     ThreeUses(Fleet fleet) {
         this.fleet = fleet;
         this.convergence = Flux.defer(() -> Flux.fromIterable(fleet.up()).take(1))
-                .flatMap(node -> followConvergence(node.topic(Demo.FLAGS)))
+                .flatMap(node -> node.topic(Demo.FLAGS).converged(Ack.holders()))
+                .doOnNext(state -> converged = state.get(COLOUR))
                 .onErrorComplete(NodeClosedException.class)
                 .repeatWhen(stopped -> stopped.delayElements(MOVE_EVERY))
                 .subscribe();
     }
 
     Results results() {
-        return new Results(rooms, lastMove, Map.copyOf(costs), held, converged, waitingFor);
-    }
-
-    private Mono<Void> followConvergence(Topic<String, String> flags) {
-        return Mono.when(
-                flags.value(COLOUR).doOnNext(colour -> held = colour.orElse(null)),
-                flags.converged().doOnNext(state -> converged = state.get(COLOUR)),
-                flags.changes()
-                        .ofType(Change.Put.class)
-                        .filter(put -> put.key().equals(COLOUR))
-                        .switchMap(put -> flags.explain(put.version()))
-                        .doOnNext(explanation -> waitingFor = explanation.members().stream()
-                                .filter(member -> member.receipt() != Receipt.HELD)
-                                .map(Explanation.Holder::name)
-                                .toList()));
+        return new Results(rooms, lastMove, Map.copyOf(costs), converged);
     }
 
     /** Moves users on all nodes in turn, and ranks the rooms on the last node. */

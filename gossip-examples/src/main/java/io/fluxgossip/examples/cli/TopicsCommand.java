@@ -1,5 +1,6 @@
 package io.fluxgossip.examples.cli;
 
+import io.fluxgossip.MemberTopics;
 import io.fluxgossip.model.TopicInfo;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The command {@code gossip topics}. Members that differ in the kind or mode of a topic get separate rows. */
@@ -24,24 +26,32 @@ final class TopicsCommand extends ObserverCommand {
                         LinkedHashMap::new,
                         Collectors.toList()));
         out.table(
-                groups.values().stream().map(TopicsCommand::row).toList(),
+                groups.values().stream().map(group -> row(group, observed)).toList(),
                 "name",
                 "kind",
                 "mode",
                 "members",
                 "keys",
-                "bytes");
+                "bytes",
+                "lacking");
         return 0;
     }
 
-    private static ObjectNode row(List<TopicInfo> reports) {
+    private static ObjectNode row(List<TopicInfo> reports, ObservedCluster observed) {
         TopicInfo largest = Collections.max(reports, Comparator.comparingLong(TopicInfo::keys));
-        return Output.row()
+        ObjectNode row = Output.row()
                 .put("name", largest.name())
                 .put("kind", ObservedCluster.nameOf(largest.kind()))
                 .put("mode", largest.mode())
                 .put("members", reports.size())
                 .put("keys", largest.keys())
                 .put("bytes", largest.bytes());
+        ArrayNode lacking = row.putArray("lacking");
+        observed.reports().stream()
+                .filter(report -> report.status() == MemberTopics.Status.REPORTED)
+                .filter(report ->
+                        report.topics().stream().noneMatch(topic -> topic.name().equals(largest.name())))
+                .forEach(report -> lacking.add(report.member().name()));
+        return row;
     }
 }

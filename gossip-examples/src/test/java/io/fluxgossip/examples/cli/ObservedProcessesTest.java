@@ -4,6 +4,7 @@ import static io.fluxgossip.examples.cli.Transcript.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import tools.jackson.databind.json.JsonMapper;
@@ -93,6 +96,26 @@ class ObservedProcessesTest {
             assertThat(times(service, "failed", start)).isEmpty();
             assertThat(times(service, "unhealthy", start)).isEmpty();
         }
+    }
+
+    /** Runs a script in which {@code "$@"} is {@code gossip}, and returns its exit status. */
+    private int script(String text) throws Exception {
+        List<String> shell = List.of("env", "GOSSIP_SEEDS=" + seed, "sh", "-c", "cd " + logs + " && " + text, "sh");
+        try (NodeProcess script = NodeProcess.startBy(shell, logs.resolve("script"), List.of())) {
+            return script.awaitExit();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void valuesPassThroughPipesUnchangedAndAFullDiskIsAFailure() throws Exception {
+        Path value = Files.write(logs.resolve("in"), new byte[] {-1, 0, '\r', '\n'});
+
+        assertThat(script("\"$@\" put flags k --value-file - < in && \"$@\" get flags k --raw > out"))
+                .isZero();
+        assertThat(logs.resolve("out")).hasSameBinaryContentAs(value);
+        assertThat(script("\"$@\" get flags --json > /dev/full")).isOne();
+        assertThat(logs.resolve("script")).content().contains("standard output is incomplete");
     }
 
     @Test

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberEvent;
+import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.rsocket.RSocketGossip;
@@ -23,11 +26,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 
 /** The commands that look at a running cluster, against two members on real sockets. */
 class ObserverCommandsTest {
@@ -89,6 +94,7 @@ class ObserverCommandsTest {
     void aValueIsWrittenReadAndRemoved() {
         assertThat(run("put flags dark-mode on --ttl 1h").out()).isEqualTo("held by 2 members\n");
         assertThat(flags().get("dark-mode")).asString().isEqualTo("on");
+        assertThat(run("get flags --json").out()).contains("\"expires\":").doesNotContain("\"by\":");
         assertThat(run("get flags dark-mode").out()).isEqualTo("on\n");
         assertThat(run("get flags").out()).isEqualTo("KEY        VALUE\ndark-mode  on\n");
         assertThat(run("remove flags dark-mode --json").out()).contains("\"heldBy\":[\"a\",\"b\"]");
@@ -158,6 +164,143 @@ class ObserverCommandsTest {
         assertFails(run("mode flags async --name reader --timeout 2s"), 1, "needs the right to write $modes");
         assertThat(flags().mode()).isEqualTo(Mode.sync());
         assertThat(run("get flags --name reader").status()).isZero();
+    }
+
+    @Test
+    void aWriteArrivesAtOnceInASlowMode() {
+        assertThat(run("mode flags async --interval 5m").status()).isZero();
+        assertThat(run("put flags k v --timeout 10s").out()).isEqualTo("held by 2 members\n");
+        assertThat(run("remove flags k --timeout 10s").out()).isEqualTo("held by 2 members\n");
+    }
+
+    @Test
+    void theLifetimesThatMembersDeclareApply() {
+        GossipNode node = nodes.get(1);
+        node.topic(TopicSpec.of("bans", Codec.utf8(), Codec.utf8()).expiring(Duration.ofHours(1)));
+        node.topic(TopicSpec.events("audit", Codec.utf8()).keep(Duration.ofHours(1)));
+        node.topic(TopicSpec.events("ticks", Codec.utf8()).keep(Duration.ofSeconds(5)));
+
+        assertFails(run("put bans ann 1"), 0, "topic 'bans' declares a lifetime of PT1H");
+        assertThat(run("put bans bob 1 --ttl 1m").err()).isEmpty();
+        assertThat(run("mode audit async --interval 1m").status()).isZero();
+        assertFails(run("mode ticks async --interval 2s"), 1, "keeps events for PT5S");
+    }
+
+    @Test
+    void aValueThatLooksLikeAnOptionIsRefused() {
+        assertFails(run("put flags k -hidden"), 2, "Unknown option: '-hidden'");
+        assertFails(run("put flags k -Value"), 2, "Unknown option: '-Value'");
+        assertFails(run("put flags k"), 2, "either VALUE or --value-file");
+        assertThat(run("put -h").out()).startsWith("Usage");
+    }
+
+    @Test
+    void topicsNamesTheMembersThatLackOne() {
+        nodes.get(1).topic(TopicSpec.of("rare", Codec.utf8(), Codec.utf8()));
+
+        assertThat(run("topics --json").out().lines())
+                .satisfiesExactly(
+                        flags -> assertThat(flags).contains("\"lacking\":[]"),
+                        rare -> assertThat(rare).contains("\"lacking\":[\"a\"]"));
+    }
+
+    @Test
+    @Tag("long")
+    void failedMembersAreListedOnRequest() {
+        nodes.get(1).close();
+        nodes.get(0).members().ofType(MemberEvent.Failed.class).blockFirst(LIMIT.multipliedBy(3));
+
+        assertThat(run("members").out()).hasLineCount(2);
+        assertThat(run("members --all").out()).containsPattern("\nb +\\S+ +failed +20\\S+Z +20");
+    }
+
+    @Test
+    void aFileIsWrittenUnchanged(@TempDir Path folder) throws IOException {
+        byte[] value = {-1, 0, '\r', '\n'};
+        assertThat(run("put flags k --value-file " + Files.write(folder.resolve("v"), value))
+                        .status())
+                .isZero();
+
+        assertThat(flags().get("k")).isEqualTo(value);
+        assertThat(run("get flags k --details --json").out()).contains("\"by\":\"cli-", "\"bytes\":4");
+        assertFails(run("put flags k --value-file " + folder.resolve("none")), 2, "no such file");
+        assertFails(run("get flags --raw"), 2, "--raw needs a KEY");
+    }
+
+    @Test
+    void anImportKeepsLifetimesAndSkipsWhatHasEnded(@TempDir Path folder) throws IOException {
+        flags().put("kept", new byte[] {1}).block(LIMIT);
+        Path file = Files.writeString(
+                folder.resolve("backup"),
+                "\uFEFF"
+                        + String.join(
+                                        "\r\n",
+                                        "{'topic':'flags','key':'timed','valueBase64':'/wA=','ttlMillis':600000}",
+                                        "",
+                                        "{'topic':'other','key':'foreign','value':'1'}",
+                                        "{'key':'old','value':'1','ttlMillis':9,'expires':'2001-01-01T00:00:00Z'}",
+                                        "{'key':'owned','value':'1','owned':true}",
+                                        "{'key':'plain','value':''}")
+                                .replace('\'', '"'));
+
+        assertFails(run("import flags " + file), 0, "skipping 2 values");
+
+        assertThat(flags().keys()).containsExactlyInAnyOrder("kept", "timed", "plain");
+        assertThat(flags().get("timed")).containsExactly(-1, 0);
+        assertThat(Objects.requireNonNull(flags().entry("timed")).ttlMillis()).isEqualTo(600_000);
+    }
+
+    @Test
+    void aBadLineIsNamedBeforeAnythingIsImported(@TempDir Path folder) throws IOException {
+        for (String bad : List.of(
+                "{",
+                "[]",
+                "{'key':'k'}",
+                "{'key':'k','value':3}",
+                "{'key':'k','value':'v'} x",
+                "{'key':'k','valueBase64':'?'}",
+                "{'key':'k','value':'v','expires':'soon'}")) {
+            Path file = Files.writeString(
+                    folder.resolve("backup"), ("{'key':'a','value':'1'}\n\n" + bad).replace('\'', '"'));
+            assertFails(run("import flags " + file), 2, "line 3 ");
+        }
+        assertThat(flags().keys()).isEmpty();
+    }
+
+    @Test
+    void anImportFailsIfAMemberRefusesAnyValue(@TempDir Path folder) throws IOException {
+        nodes.get(0).topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxEntryBytes(100));
+        String lines = "{'key':'a','value':'%s'}\n{'key':'b','value':'1'}".formatted("x".repeat(200));
+        Path file = Files.writeString(folder.resolve("backup"), lines.replace('\'', '"'));
+
+        assertFails(run("import small " + file + " --timeout 3s"), 1, "some of the next 2 may be");
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeTopicSurvivesABackupAndARestartOfAllMembers(@TempDir Path folder) throws IOException {
+        Flux.range(0, 100_000)
+                .concatMap(i ->
+                        flags().put("k" + i, new byte[] {-1, i.byteValue()}, Put.expiring(Duration.ofHours(1 + i % 2))))
+                .blockLast(LIMIT);
+        Path file = Files.writeString(
+                folder.resolve("backup"), run("get flags --json --details").out());
+        stopMembers();
+        nodes.clear();
+        startMembers();
+
+        Result result = run("import flags " + file);
+
+        assertThat(result.out()).isEqualTo("100000 values are imported\n");
+        assertThat(result.err()).contains("50000 of 100000");
+        for (GossipNode node : nodes) {
+            for (int i = 0; i < 100_000; i++) {
+                Entry entry = Objects.requireNonNull(node.topic(FLAGS).entry("k" + i));
+                assertThat(node.topic(FLAGS).get("k" + i)).containsExactly(-1, (byte) i);
+                assertThat(Duration.ofHours(1 + i % 2).toMillis() - entry.ttlMillis())
+                        .isBetween(0L, 300_000L);
+            }
+        }
     }
 
     @Test
