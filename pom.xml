@@ -318,6 +318,11 @@
         <artifactId>spring-boot-webflux</artifactId>
         <version>${spring-boot.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-cache</artifactId>
+        <version>${spring-boot.version}</version>
+      </dependency>
 
       <dependency>
         <groupId>io.netty</groupId>
