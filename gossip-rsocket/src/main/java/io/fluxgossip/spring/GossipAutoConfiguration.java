@@ -97,6 +97,11 @@ public final class GossipAutoConfiguration {
         /** For the socket and the first certificate; other members are not waited for. */
         private static final Duration START = Duration.ofSeconds(30);
 
+        /** The limits for joining on one machine, where a refused connection shows that no instance is running. */
+        private static final Duration LOCAL_JOIN = Duration.ofMillis(200);
+
+        private static final Duration LOCAL_UNANSWERED = Duration.ofMinutes(2);
+
         /** It listens when it is injected, and so before the web server does. */
         @Bean(destroyMethod = "close")
         GossipNode gossipNode(
@@ -123,6 +128,9 @@ public final class GossipAutoConfiguration {
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
             RSocketGossip node = ConfiguredNode.of(cluster, settings, further, areSeedsOfDns, bundles)
                     .node();
+            if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings, further, environment)) {
+                node = node.node(spec -> spec.joinWithin(LOCAL_JOIN).joinUnansweredWithin(LOCAL_UNANSWERED));
+            }
             MeterRegistry registry = meters.getIfUnique();
             if (registry != null) {
                 node = node.meters(registry);

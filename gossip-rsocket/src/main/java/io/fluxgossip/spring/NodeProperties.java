@@ -17,6 +17,7 @@ import org.springframework.util.unit.DataSize;
  * @param heapBudget Heap that the entries of all topics may take: two thirds of the largest heap by default.
  * @param failAfterRefusing Time for which the address of a member must refuse connections before the member has failed:
  *     4.5 intervals by default.
+ * @param evictOnCachePut Whether a method with CachePut evicts its key from the caches of the other instances.
  */
 @ConfigurationProperties("fluxgossip")
 record NodeProperties(
@@ -24,4 +25,5 @@ record NodeProperties(
         @Nullable Integer expectedMembers,
         @DefaultValue("true") boolean enabled,
         @Nullable DataSize heapBudget,
-        @Nullable Duration failAfterRefusing) {}
+        @Nullable Duration failAfterRefusing,
+        @DefaultValue("true") boolean evictOnCachePut) {}

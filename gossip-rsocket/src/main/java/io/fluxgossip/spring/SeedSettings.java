@@ -2,6 +2,8 @@ package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -11,13 +13,15 @@ import org.springframework.core.env.Environment;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/** Selects one of the properties {@code seeds} and {@code seeds-dns} if both are set. */
+/** Interprets the properties {@code seeds} and {@code seeds-dns}. */
 final class SeedSettings {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private static final String SEEDS = "fluxgossip.seeds";
     private static final String DNS = "fluxgossip.seeds-dns";
+
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127\\.[\\d.]+|\\[::1]):\\d+");
 
     private SeedSettings() {}
 
@@ -49,6 +53,15 @@ final class SeedSettings {
             }
         }
         throw new MutuallyExclusiveConfigurationPropertiesException(List.of(SEEDS, DNS), List.of(SEEDS, DNS));
+    }
+
+    /** Whether this node is one of its seeds, all are on the loopback interface, and no limit for joining is set. */
+    static boolean areOnThisMachine(GossipProperties settings, NodeProperties further, Environment environment) {
+        List<String> seeds = Objects.requireNonNullElse(settings.seeds(), List.of());
+        return seeds.stream().allMatch(seed -> LOOPBACK.matcher(seed).matches())
+                && seeds.contains(settings.bind())
+                && further.joinUnansweredTimeout() == null
+                && !environment.containsProperty("fluxgossip.join-timeout");
     }
 
     private static boolean contains(ConfigurationPropertySource source, String name) {

@@ -13,6 +13,16 @@ public final class TestTransactions {
 
     /** Transactions without a resource. */
     public static final class Transactions extends AbstractPlatformTransactionManager {
+        private final Runnable beforeCommit;
+
+        public Transactions() {
+            this(() -> {});
+        }
+
+        public Transactions(Runnable beforeCommit) {
+            this.beforeCommit = beforeCommit;
+        }
+
         @Override
         protected Object doGetTransaction() {
             return this;
@@ -22,7 +32,9 @@ public final class TestTransactions {
         protected void doBegin(Object transaction, TransactionDefinition definition) {}
 
         @Override
-        protected void doCommit(DefaultTransactionStatus status) {}
+        protected void doCommit(DefaultTransactionStatus status) {
+            beforeCommit.run();
+        }
 
         @Override
         protected void doRollback(DefaultTransactionStatus status) {}
@@ -30,6 +42,16 @@ public final class TestTransactions {
 
     /** Reactive transactions without a resource. */
     public static final class ReactiveTransactions extends AbstractReactiveTransactionManager {
+        private final Runnable beforeCommit;
+
+        public ReactiveTransactions() {
+            this(() -> {});
+        }
+
+        public ReactiveTransactions(Runnable beforeCommit) {
+            this.beforeCommit = beforeCommit;
+        }
+
         @Override
         protected Object doGetTransaction(
                 org.springframework.transaction.reactive.TransactionSynchronizationManager manager) {
@@ -48,7 +70,7 @@ public final class TestTransactions {
         protected Mono<Void> doCommit(
                 org.springframework.transaction.reactive.TransactionSynchronizationManager manager,
                 GenericReactiveTransaction status) {
-            return Mono.empty();
+            return Mono.fromRunnable(beforeCommit);
         }
 
         @Override

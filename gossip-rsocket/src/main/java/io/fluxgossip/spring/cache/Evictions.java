@@ -4,14 +4,19 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeClosedException;
-import io.fluxgossip.model.WriteRefusedException;
-import java.util.Collection;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -25,16 +30,20 @@ import reactor.util.Loggers;
  */
 final class Evictions {
 
-    /**
-     * When the topic has this many entries, an entry for each whole cache is written while there is still room. An
-     * eviction that the full topic refuses later overwrites that entry, and so clears the whole cache.
-     */
-    private static final int MAX_NAMED_EVICTIONS = Limits.DEFAULT.maxKeys() / 2;
+    /** With this many entries in the topic, an eviction of another key clears its whole cache, which has one entry. */
+    private static final int MAX_NAMED_EVICTIONS = Limits.DEFAULT.maxKeys() / 10 * 9;
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    private static final Pattern NUMBER = Pattern.compile("([^:]+):(\\d{1,18})");
 
     private static final Logger LOG = Loggers.getLogger(Evictions.class);
 
     private final Topic<String, String> topic;
-    private final Collection<String> caches;
+
+    /** The caches whose clearing the topic has refused, and that wait for the next attempt. */
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
     private final String self = Long.toHexString(new SplittableRandom().nextLong());
 
     /** The names that this instance has evicted, the least recently evicted first. */
@@ -58,17 +67,15 @@ final class Evictions {
      */
     private record Known(long own, Map<String, Long> others) {}
 
-    /** @param caches a live view of the names of the existing caches */
-    Evictions(Topic<String, String> topic, Collection<String> caches) {
+    Evictions(Topic<String, String> topic) {
         this.topic = topic;
-        this.caches = caches;
     }
 
     /** Sends an eviction to the other instances. */
-    void send(CachedName name) {
-        if (topic.size() >= MAX_NAMED_EVICTIONS) {
-            caches.stream().filter(cache -> !topic.containsKey(cache)).forEach(this::clear);
-        }
+    void send(CachedName evicted) {
+        boolean canBeNamed = StandardCharsets.UTF_8.newEncoder().canEncode(evicted.toString())
+                && (topic.size() < MAX_NAMED_EVICTIONS || topic.containsKey(evicted.toString()));
+        CachedName name = canBeNamed ? evicted : new CachedName(evicted.cache(), null);
         String text = name.toString();
         String value;
         synchronized (own) {
@@ -77,18 +84,22 @@ final class Evictions {
             own.put(text, new Known(number, before == null ? Map.of() : before.others));
             value = withOwnNumber(number, topic.get(text));
         }
-        // If the topic is full, the entry that clears the cache can still be written: it was made while there was room.
         topic.put(text, value, Put.expiring(GossipCacheManager.NEWS))
-                .onErrorResume(WriteRefusedException.class, full -> topic.put(name.cache(), ""))
                 .onErrorComplete(NodeClosedException.class)
-                .subscribe(
-                        version -> {},
-                        failure ->
-                                LOG.warn("an eviction could not be sent to the other nodes: {}", failure.toString()));
+                .subscribe(null, failure -> onRefused(name, failure));
     }
 
-    private void clear(String cache) {
-        topic.put(cache, "").onErrorComplete().subscribe();
+    /** Clears the whole cache instead of a key, and repeats that until the node has room for it. */
+    private void onRefused(CachedName name, Throwable failure) {
+        if (name.key() != null) {
+            send(new CachedName(name.cache(), null));
+        } else if (refused.add(name.cache())) {
+            LOG.warn("an eviction from cache '{}' waits: {}", name.cache(), failure.getMessage());
+            Mono.delay(RETRY_PAUSE).subscribe(due -> {
+                refused.remove(name.cache());
+                send(name);
+            });
+        }
     }
 
     /** Returns the value of an entry with the sequence number of this instance set to {@code last}. */
@@ -103,9 +114,9 @@ final class Evictions {
     private static Map<String, Long> parseNumbers(String value) {
         Map<String, Long> numbers = new TreeMap<>();
         for (String part : value.split(" ", -1)) {
-            int colon = part.indexOf(':');
-            if (colon > 0) {
-                numbers.put(part.substring(0, colon), Long.parseLong(part.substring(colon + 1)));
+            Matcher number = NUMBER.matcher(part);
+            if (number.matches()) {
+                numbers.put(number.group(1), Long.parseLong(number.group(2)));
             }
         }
         return numbers;

@@ -24,8 +24,12 @@ final class GossipCache implements Cache {
     private final Loads loads;
     private final KeyNames names;
 
-    /** Repeats the evictions of this handle when their transaction has ended. */
-    private final Consumer<Runnable> afterTransaction = Transactions.ofCurrentCall();
+    private final CacheCall call = CacheCall.current();
+
+    /** The number of evictions in the cache when this handle was fetched for an update. */
+    private final long evictionsAtStart;
+
+    private volatile boolean hasRead;
 
     /** The last miss of this handle, until its put. Guarded by {@link #loads}. */
     private Loads.@Nullable Ticket lastMiss;
@@ -49,6 +53,13 @@ final class GossipCache implements Cache {
         this.local = local;
         this.isAsync = isAsync;
         this.others = others;
+        this.evictionsAtStart = call.isUpdate() ? evictionCount() : 0;
+    }
+
+    private long evictionCount() {
+        synchronized (loads) {
+            return loads.evictionCount();
+        }
     }
 
     /** Returns another object for the same cache, which is equal to this one. */
@@ -79,6 +90,9 @@ final class GossipCache implements Cache {
     // Reads, which may begin a load
 
     private <T> @Nullable T noted(Object key, @Nullable T found, long owner) {
+        if (call.isUpdate()) {
+            hasRead = true;
+        }
         if (found == null) {
             names.remember(key);
             synchronized (loads) {
@@ -154,6 +168,34 @@ final class GossipCache implements Cache {
     @Override
     public void put(Object key, @Nullable Object value) {
         names.remember(key);
+        if (call.isUpdate() && !hasRead) {
+            update(key, value);
+        } else {
+            fill(key, value);
+        }
+    }
+
+    /** An eviction since the start of the method may stand for a later update, so the value is not kept then. */
+    private void update(Object key, @Nullable Object value) {
+        synchronized (loads) {
+            loads.updated(key);
+            if (loads.evictionCount() == evictionsAtStart) {
+                local.put(key, value);
+            } else {
+                local.evict(key);
+            }
+        }
+        CachedName name = new CachedName(getName(), names.nameOf(key));
+        others.accept(name);
+        call.afterTransaction(isRolledBack -> {
+            if (isRolledBack) {
+                drop(key);
+            }
+            others.accept(name);
+        });
+    }
+
+    private void fill(Object key, @Nullable Object value) {
         synchronized (loads) {
             Loads.Ticket miss = lastMiss;
             if (!isShared && miss != null && miss.key().equals(key)) {
@@ -178,10 +220,17 @@ final class GossipCache implements Cache {
     @Override
     public boolean evictIfPresent(Object key) {
         loadsEndWith(key);
-        boolean wasPresent = isAsync ? local.get(key) != null : local.evictIfPresent(key);
+        boolean wasPresent = isAsync ? holds(key) : local.evictIfPresent(key);
         local.evict(key);
         announce(key);
         return wasPresent;
+    }
+
+    /** Looks at an asynchronous cache of Caffeine without counting a read, and without waiting for a load. */
+    private boolean holds(Object key) {
+        return ((com.github.benmanes.caffeine.cache.Cache<?, ?>) local.getNativeCache())
+                .asMap()
+                .containsKey(key);
     }
 
     @Override
@@ -201,7 +250,7 @@ final class GossipCache implements Cache {
     private void announce(@Nullable Object key) {
         CachedName name = new CachedName(getName(), key == null ? null : names.nameOf(key));
         others.accept(name);
-        afterTransaction.accept(() -> {
+        call.afterTransaction(isRolledBack -> {
             drop(key);
             others.accept(name);
         });

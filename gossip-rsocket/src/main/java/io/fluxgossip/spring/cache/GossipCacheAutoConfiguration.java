@@ -5,16 +5,15 @@ import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.GossipProperties;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.binder.cache.CaffeineCacheMetrics;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -27,7 +26,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import reactor.util.Logger;
@@ -56,6 +54,18 @@ public final class GossipCacheAutoConfiguration {
                         + " dependencies caffeine and spring-context-support, and no other CacheManager bean");
             }
         };
+    }
+
+    /** Applies to the caches of any {@link GossipCacheManager}. Static, since it runs before there are other beans. */
+    @Bean
+    static CacheCalls gossipCacheCalls(ListableBeanFactory beans, Environment environment) {
+        return new CacheCalls(beans, environment.getProperty("fluxgossip.evict-on-cache-put", Boolean.class, true));
+    }
+
+    /** A bean method cannot name the type by which Spring Boot finds the provider, since each version has another. */
+    @Bean
+    static BeanDefinitionRegistryPostProcessor gossipCacheMetersRegistrar() {
+        return CacheMeters::registerProvider;
     }
 
     /** The manager, and what Spring Boot offers for one with Caffeine. */
@@ -107,29 +117,9 @@ public final class GossipCacheAutoConfiguration {
         /** Registers the caches that exist at the start, with the tags that Spring Boot gives them. */
         @Bean
         MeterBinder gossipCacheMeters(GossipCacheManager manager) {
-            return registry -> manager.getCacheNames().forEach(name -> {
-                Object cache = Objects.requireNonNull(manager.getCache(name)).getNativeCache();
-                CaffeineCacheMetrics.monitor(
-                        registry,
-                        (com.github.benmanes.caffeine.cache.Cache<?, ?>) cache,
-                        name,
-                        "cache.manager",
-                        "cacheManager",
-                        "name",
-                        name);
-            });
-        }
-    }
-
-    /** Applies to caches of any {@link GossipCacheManager}. */
-    @Configuration(proxyBeanMethods = false)
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = "org.springframework.transaction.ReactiveTransactionManager")
-    static class InReactiveTransactions {
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static Advisor gossipReactiveEvictions(ListableBeanFactory beans) {
-            return new ReactiveEvictions(beans);
+            return registry -> manager.getCacheNames()
+                    .forEach(name -> CacheMeters.bind(
+                            registry, Objects.requireNonNull(manager.getCache(name)), Tags.of("name", name)));
         }
     }
 }

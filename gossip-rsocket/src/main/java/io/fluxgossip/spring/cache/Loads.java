@@ -32,6 +32,8 @@ final class Loads {
     /** Number of evictions of any key. */
     private long evictions;
 
+    private long updates;
+
     /** One load, and the number of evictions before it. */
     record Ticket(Object key, long owner, Group group, long evictions) {}
 
@@ -129,5 +131,16 @@ final class Loads {
     void allEvicted() {
         evictions++;
         all.keySet().forEach(this::evicted);
+    }
+
+    /** An update of this instance outdates the loads of its key, as an eviction does. */
+    void updated(Object key) {
+        evicted(key);
+        updates++;
+    }
+
+    /** Returns the number of evictions without those of {@link #updated}. */
+    long evictionCount() {
+        return evictions - updates;
     }
 }

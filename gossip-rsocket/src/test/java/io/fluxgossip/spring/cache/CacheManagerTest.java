@@ -3,10 +3,17 @@ package io.fluxgossip.spring.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Limits;
+import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.rsocket.LogLines;
 import io.fluxgossip.spring.Applications;
+import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.ImmutableTag;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.math.BigDecimal;
@@ -18,14 +25,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
+import org.springframework.boot.cache.metrics.CacheMetricsRegistrar;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.interceptor.SimpleKey;
+import reactor.core.publisher.Flux;
 
 /** Checks that an eviction on one instance removes the entry from the caches of all instances. */
 class CacheManagerTest {
@@ -62,6 +73,10 @@ class CacheManagerTest {
             assertThat(there.get("other"))
                     .as("a key with an unknown part clears the cache")
                     .isNull();
+            there.put("k", "v");
+            here.evict("half of an emoji: \ud83d");
+            cluster.runUntilConverged();
+            assertThat(there.get("k")).as("and so does text without UTF-8").isNull();
             there.put("k", "v");
             here.clear();
             cluster.runUntilConverged();
@@ -128,6 +143,62 @@ class CacheManagerTest {
         }
     }
 
+    @Test
+    void theRegistrarOfSpringBootAcceptsCachesAndAnEvictionCountsAsNoRead() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.caches=true", "spring.cache.caffeine.spec=recordStats")
+                .run(context -> {
+                    Cache late = Objects.requireNonNull(
+                            context.getBean(CacheManager.class).getCache("late"));
+                    CacheMetricsRegistrar registrar = new CacheMetricsRegistrar(
+                            meters,
+                            context.getBeansOfType(CacheMeterBinderProvider.class).values().stream()
+                                    .<CacheMeterBinderProvider<?>>map(provider -> provider)
+                                    .toList());
+
+                    assertThat(registrar.bindCacheToRegistry(late, new ImmutableTag("cache.manager", "gossip")))
+                            .isTrue();
+                    context.getBean("gossipCacheMeters", MeterBinder.class).bindTo(meters);
+                    late.put("tea", "v");
+                    assertThat(List.of(late.evictIfPresent("tea"), late.evictIfPresent("tea")))
+                            .containsExactly(true, false);
+
+                    assertThat(meters.get("cache.gets").functionCounters())
+                            .as("hits and misses, once each")
+                            .hasSize(2)
+                            .allMatch(reads -> reads.count() == 0);
+                });
+    }
+
+    @Test
+    void anEvictionThatTheNodeHasNoRoomForArrivesWhenItHas() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            GossipNode full = cluster.add("full", spec -> spec.heapBudget(100_000));
+            GossipCacheManager here = new GossipCacheManager(new CaffeineCacheManager(), full);
+            Cache there = prices(cluster).get(0);
+            Topic<String, String> ballast = full.topic(TopicSpec.of("ballast", Codec.utf8(), Codec.utf8()));
+            cluster.runByItself();
+            Flux.range(0, 10_000)
+                    .concatMap(i -> ballast.put("k" + i, ""))
+                    .onErrorComplete(WriteRefusedException.class)
+                    .blockLast(Applications.LIMIT);
+            there.put("role", "admin");
+            // The first evictions still fit into the room that is reserved for small topics.
+            IntStream.range(0, 100)
+                    .forEach(i ->
+                            Objects.requireNonNull(here.getCache("cache" + i)).clear());
+
+            try (LogLines log = LogLines.ofAll()) {
+                Objects.requireNonNull(here.getCache("prices")).evict("role");
+                DiscoveryTest.await("the refusal", () -> log.count("an eviction from cache 'prices' waits") > 0);
+            }
+            ballast.leave().block(Applications.LIMIT);
+
+            DiscoveryTest.await("the eviction", () -> there.get("role") == null);
+        }
+    }
+
     /** With more evicted keys than the topic of evictions can hold, the whole cache is cleared instead. */
     @Test
     @Tag("long")
@@ -151,6 +222,15 @@ class CacheManagerTest {
             here.clear();
             cluster.runUntilConverged();
             assertThat(there.get("x")).isNull();
+
+            List<Cache> roles = cluster.nodes().stream()
+                    .map(node -> new GossipCacheManager(new CaffeineCacheManager(), node).getCache("roles"))
+                    .toList();
+            cluster.advance(Duration.ofSeconds(1));
+            roles.get(1).put("ann", "admin");
+            roles.get(0).evict("ann");
+            cluster.runUntilConverged();
+            assertThat(roles.get(1).get("ann")).as("in a cache that is new").isNull();
         }
     }
 

@@ -1,0 +1,86 @@
+package io.fluxgossip.spring.cache;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
+import org.springframework.cache.interceptor.CacheEvictOperation;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CachePutOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.core.PriorityOrdered;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Surrounds Spring's advice for caches, to tell the caches which {@link CacheCall} they are fetched for. An advisor of
+ * its own could not be next to that advice in each order: a reactive transaction between the two delays the rest of the
+ * call until the subscription.
+ */
+final class CacheCalls implements BeanPostProcessor, PriorityOrdered {
+
+    private static final Set<Class<?>> REACTIVE_TYPES = Set.of(Mono.class, Flux.class, Publisher.class);
+
+    private final boolean evictsOnPut;
+    private final @Nullable Repetitions repetitions;
+
+    CacheCalls(ListableBeanFactory beans, boolean evictsOnPut) {
+        this.evictsOnPut = evictsOnPut;
+        this.repetitions = CacheCall.HAS_SPRING_TX ? new Repetitions(beans) : null;
+    }
+
+    /** Before Spring's creator of proxies, which fetches the advisors. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof BeanFactoryCacheOperationSourceAdvisor advisor
+                && advisor.getAdvice() instanceof CacheInterceptor advice) {
+            advisor.setAdvice((MethodInterceptor) call -> invoke(advice, call));
+        }
+        return bean;
+    }
+
+    private @Nullable Object invoke(CacheInterceptor advice, MethodInvocation call) throws Throwable {
+        Method method = call.getMethod();
+        Class<?> type = AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis()));
+        Collection<CacheOperation> operations = Objects.requireNonNullElse(
+                Objects.requireNonNull(advice.getCacheOperationSource()).getCacheOperations(method, type), List.of());
+        if (operations.stream().allMatch(CacheableOperation.class::isInstance)) {
+            return advice.invoke(call);
+        }
+        boolean isUpdate = evictsOnPut && operations.stream().anyMatch(CachePutOperation.class::isInstance);
+        boolean isReactive = REACTIVE_TYPES.contains(method.getReturnType());
+        boolean mayEvictTooEarly = repetitions != null
+                && operations.stream()
+                        .anyMatch(one -> one instanceof CacheEvictOperation evict && evict.isBeforeInvocation())
+                && repetitions.isTransactional(method, type);
+        CacheCall outer = CacheCall.current();
+        Queue<CacheCall.Repetition> evictions = new ConcurrentLinkedQueue<>();
+        CacheCall.CURRENT.set(new CacheCall(isUpdate, isReactive || mayEvictTooEarly ? evictions : outer.deferred()));
+        try {
+            Object result = advice.invoke(call);
+            return isReactive && repetitions != null ? repetitions.repeating(evictions, result) : result;
+        } finally {
+            CacheCall.CURRENT.set(outer.equals(CacheCall.NONE) ? null : outer);
+            if (mayEvictTooEarly && !isReactive) {
+                Repetitions.repeat(evictions, /* isRolledBack= */ false);
+            }
+        }
+    }
+}

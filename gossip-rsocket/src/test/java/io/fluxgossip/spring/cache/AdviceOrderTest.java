@@ -1,0 +1,219 @@
+package io.fluxgossip.spring.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.spring.Applications;
+import io.fluxgossip.spring.TestTransactions.ReactiveTransactions;
+import io.fluxgossip.spring.TestTransactions.Transactions;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Evictions and updates reach the other instance after the commit, whichever of Spring's advices is the outer one. */
+class AdviceOrderTest {
+
+    private static final TransactionalOperator OUTER = TransactionalOperator.create(new ReactiveTransactions());
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+    private final Cache there = Objects.requireNonNull(
+            GossipCacheManager.overCaffeine(cluster.node("n2")).getCache("prices"));
+
+    /** The advice for caches is the outer one. */
+    @Configuration
+    @EnableCaching(order = 1)
+    @EnableTransactionManagement(order = 2)
+    static class CacheFirst {}
+
+    /** The advice for transactions is the outer one. */
+    @Configuration
+    @EnableTransactionManagement(order = 1)
+    @EnableCaching(order = 2)
+    static class TransactionFirst {}
+
+    /** Methods of each kind that evict or update. */
+    static class Prices {
+        @Transactional("reactive")
+        @CacheEvict("prices")
+        public Mono<String> evict(String item) {
+            return Mono.just(item);
+        }
+
+        @Transactional("reactive")
+        @CacheEvict(cacheNames = "prices", beforeInvocation = true)
+        public Flux<String> evictEarly(String item) {
+            return Flux.just(item);
+        }
+
+        @CacheEvict("prices")
+        public Publisher<String> evictInOuter(String item) {
+            return Mono.just(item);
+        }
+
+        @Transactional("reactive")
+        @CachePut("prices")
+        public Mono<String> update(String item) {
+            return Mono.just("new row");
+        }
+
+        @Transactional("blocking")
+        @CachePut("prices")
+        public String updateBlocking(String item) {
+            return "new row";
+        }
+
+        @Transactional("blocking")
+        @CacheEvict(cacheNames = "prices", beforeInvocation = true)
+        public void evictEarlyBlocking(String item) {}
+
+        @Cacheable("prices")
+        public String read(String item) {
+            return "loaded";
+        }
+
+        @CachePut(cacheNames = "prices", key = "#p0")
+        public String updateDuring(String item, Runnable meanwhile) {
+            meanwhile.run();
+            return "overtaken";
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void loadOldRow() {
+        cluster.runUntilConverged();
+        assertThat(there.get("tea", () -> "old row")).isEqualTo("old row");
+    }
+
+    private ApplicationContextRunner application(Class<?> order) {
+        return Applications.bare()
+                .withConfiguration(AutoConfigurations.of(GossipCacheAutoConfiguration.class))
+                .withPropertyValues("fluxgossip.caches=true")
+                .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
+                .withBean("blocking", Transactions.class, () -> new Transactions(this::loadOldRow))
+                .withBean("reactive", ReactiveTransactions.class, () -> new ReactiveTransactions(this::loadOldRow))
+                .withBean(Prices.class)
+                .withUserConfiguration(order);
+    }
+
+    private static Named<Consumer<Prices>> call(String name, Consumer<Prices> call) {
+        return Named.of(name, call);
+    }
+
+    static Stream<Arguments> calls() {
+        return Stream.of(
+                        call("evict", prices -> prices.evict("tea").block()),
+                        call("evict early", prices -> prices.evictEarly("tea").blockLast()),
+                        call("evict early, blocking", prices -> prices.evictEarlyBlocking("tea")),
+                        call("update", prices -> prices.update("tea").block()),
+                        call("update blocking", prices -> prices.updateBlocking("tea")))
+                .flatMap(call ->
+                        Stream.of(CacheFirst.class, TransactionFirst.class).map(order -> Arguments.of(call, order)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("calls")
+    void aRowThatIsLoadedJustBeforeTheCommitIsEvicted(Consumer<Prices> call, Class<?> order) {
+        application(order).run(context -> call.accept(context.getBean(Prices.class)));
+
+        cluster.runUntilConverged();
+        assertThat(there.get("tea")).isNull();
+    }
+
+    @Test
+    void aPublisherEvictsAfterTheTransactionOfItsSubscriber() {
+        application(TransactionFirst.class)
+                .run(context -> OUTER.transactional(
+                                Flux.from(context.getBean(Prices.class).evictInOuter("tea"))
+                                        .then(Mono.fromRunnable(this::loadOldRow)))
+                        .block());
+
+        cluster.runUntilConverged();
+        assertThat(there.get("tea")).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpdateStaysCachedHereAndAMissEvictsNothing(boolean evictsOnPut) {
+        application(CacheFirst.class)
+                .withPropertyValues("fluxgossip.evict-on-cache-put=" + evictsOnPut)
+                .run(context -> {
+                    Prices prices = context.getBean(Prices.class);
+                    there.put("cups", "kept");
+                    prices.read("cups");
+                    prices.updateBlocking("tea");
+                    cluster.runUntilConverged();
+
+                    assertThat(prices.read("tea")).isEqualTo("new row");
+                    assertThat(there.get("cups", String.class)).isEqualTo("kept");
+                    assertThat(there.get("tea", String.class)).isEqualTo(evictsOnPut ? null : "old row");
+                });
+    }
+
+    @Test
+    void anUpdateIsNotKeptIfAnotherInstanceHasChangedTheRowMeanwhile() {
+        application(CacheFirst.class).run(context -> {
+            context.getBean(Prices.class).updateDuring("tea", () -> {
+                there.evict("tea");
+                cluster.runUntilConverged();
+            });
+
+            Cache here =
+                    Objects.requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
+            assertThat(here.get("tea")).isNull();
+        });
+    }
+
+    @Test
+    void anUpdateThatIsRolledBackDoesNotStayCached() {
+        application(CacheFirst.class).run(context -> {
+            Prices prices = context.getBean(Prices.class);
+            new TransactionTemplate(new Transactions()).executeWithoutResult(transaction -> {
+                prices.updateDuring("tea", transaction::setRollbackOnly);
+            });
+
+            assertThat(prices.read("tea")).isEqualTo("loaded");
+        });
+    }
+
+    @Test
+    void aLoadFromBeforeAnUpdateDoesNotReplaceIt() {
+        application(CacheFirst.class).run(context -> {
+            Cache loading =
+                    Objects.requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
+            assertThat(loading.get("tea")).isNull();
+
+            context.getBean(Prices.class).updateBlocking("tea");
+            loading.put("tea", "old row");
+
+            assertThat(loading.get("tea", String.class)).isEqualTo("new row");
+        });
+    }
+}
