@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -105,8 +105,7 @@ public final class GossipDiscoveryAutoConfiguration {
 
         /** The load balancer caches instances for 35 s by default. Evicting them makes a change apply at once. */
         @Bean(destroyMethod = "dispose")
-        Disposable gossipInstanceEviction(
-                Services services, ObjectProvider<LoadBalancerCacheManager> caches, Environment environment) {
+        Disposable gossipInstanceEviction(Services services, ListableBeanFactory beans, Environment environment) {
             boolean checksHealth = environment
                     .getProperty("spring.cloud.loadbalancer.configurations", "")
                     .equals("health-check");
@@ -116,7 +115,8 @@ public final class GossipDiscoveryAutoConfiguration {
                 LOG.warn(
                         "the health checks of the load balancer find new members only with spring.cloud.loadbalancer.health-check.refetch-instances=true");
             }
-            List<Cache> lists = caches.stream()
+            // Spring Cloud declares its manager as no candidate for autowiring, so it cannot be injected.
+            List<Cache> lists = beans.getBeansOfType(LoadBalancerCacheManager.class).values().stream()
                     .flatMap(manager -> Stream.ofNullable(
                             manager.getCache(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME)))
                     .toList();

@@ -6,6 +6,9 @@ import static org.springframework.web.reactive.function.server.ServerResponse.ok
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.spring.Applications;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +20,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
@@ -55,6 +62,7 @@ public class DiscoveryTest {
     private static final int AT_ONCE = 4;
 
     private final List<ConfigurableApplicationContext> running = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     /** A web server with its own event loops, since they are closed with the application. */
     @Configuration(proxyBeanMethods = false)
@@ -76,6 +84,7 @@ public class DiscoveryTest {
 
     @AfterEach
     void end() {
+        processes.forEach(Process::destroyForcibly);
         running.forEach(ConfigurableApplicationContext::close);
     }
 
@@ -120,11 +129,60 @@ public class DiscoveryTest {
     @Test
     @Tag("long")
     void aRollingRestartFailsNoRequest() {
-        ConfigurableApplicationContext client = start("client", "client");
-        for (int i = 0; i < INSTANCES; i++) {
-            start("orders", "orders-" + i);
+        restartUnderLoad(INSTANCES, name -> start("orders", name)::close);
+    }
+
+    @Test
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void aRollingRestartOfProcessesFailsNoRequest() {
+        restartUnderLoad(2, this::startProcess);
+    }
+
+    /** An instance of the service in a process of its own. */
+    public static final class Orders {
+        public static void main(String[] arguments) {
+            SpringApplication.run(new Class<?>[] {Applications.Everything.class, Shop.class}, arguments);
         }
-        await("all are found", () -> found(client, "orders").size() == INSTANCES);
+    }
+
+    private Runnable startProcess(String name) {
+        try {
+            Process process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-Xmx200m",
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Orders.class.getName(),
+                            "--spring.application.name=orders",
+                            "--server.address=127.0.0.1",
+                            "--server.port=0",
+                            "--fluxgossip.cluster=shop",
+                            "--fluxgossip.name=" + name,
+                            "--fluxgossip.seeds="
+                                    + running.get(0).getBean(GossipNode.class).address())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            processes.add(process);
+            return () -> {
+                process.destroy();
+                process.onExit().join();
+            };
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** @param starter starts an instance with a name, and returns the action that stops it in order */
+    private void restartUnderLoad(int instances, Function<String, Runnable> starter) {
+        ConfigurableApplicationContext client = start("client", "client");
+        Runnable[] stoppers = IntStream.range(0, instances)
+                .mapToObj(i -> starter.apply("orders-" + i))
+                .toArray(Runnable[]::new);
+        await("all are found", () -> found(client, "orders").size() == instances);
         ReactiveLoadBalancer<ServiceInstance> balancer =
                 client.getBean(LoadBalancerClientFactory.class).getInstance("orders");
         AtomicInteger answered = new AtomicInteger();
@@ -153,14 +211,12 @@ public class DiscoveryTest {
                         AT_ONCE)
                 .subscribe();
         await("requests are answered", () -> answered.get() > 10);
-        for (int i = 0; i < INSTANCES; i++) {
-            ConfigurableApplicationContext old = running.remove(1);
-            int port = Objects.requireNonNull(((WebServerApplicationContext) old).getWebServer())
-                    .getPort();
-            old.close();
+        for (int i = 0; i < instances; i++) {
+            int port = found(client, "orders").get(i).getPort();
+            stoppers[i].run();
             withdrawn.add(port);
-            start("orders", "orders-" + i);
-            await("the new one is found", () -> found(client, "orders").size() == INSTANCES);
+            stoppers[i] = starter.apply("orders-" + i);
+            await("the new one is found", () -> found(client, "orders").size() == instances);
         }
         load.dispose();
         assertThat(failed).isEmpty();
