@@ -3,8 +3,12 @@ package io.fluxgossip.spring.features;
 import dev.openfeature.sdk.FeatureProvider;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.GossipProperties;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,11 +23,28 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnProperty("fluxgossip.features")
 public final class GossipFeatureAutoConfiguration {
 
+    /** Uses the application's topic of that name if it has one, and else opens one for JSON. */
     @Bean(destroyMethod = "shutdown")
-    FeatureProvider gossipFeatureProvider(GossipNode node, GossipProperties settings) {
-        String topic = String.valueOf(settings.features());
-        GossipFeatureProvider provider = new GossipFeatureProvider(node.topic(GossipFeatureProvider.topic(topic)));
+    FeatureProvider gossipFeatureProvider(
+            GossipNode node,
+            GossipProperties settings,
+            ObjectProvider<Topic<String, String>> textTopics,
+            ObjectProvider<Topic<String, ?>> topics) {
+        String name = String.valueOf(settings.features());
+        GossipFeatureProvider provider = find(textTopics, name)
+                .map(GossipFeatureProvider::ofTexts)
+                .orElseGet(() -> GossipFeatureProvider.ofValues(
+                        find(topics, name).orElseGet(() -> node.topic(GossipFeatureProvider.topic(name)))));
         OpenFeatureAPI.getInstance().setProvider(provider);
         return provider;
+    }
+
+    private static <T extends Topic<String, ?>> Optional<T> find(ObjectProvider<T> topics, String name) {
+        return topics.stream().filter(topic -> topic.name().equals(name)).findFirst();
+    }
+
+    @Bean
+    Registration gossipFeatureRegistration(@Qualifier("gossipFeatureProvider") FeatureProvider provider) {
+        return new Registration((GossipFeatureProvider) provider);
     }
 }

@@ -14,8 +14,12 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.CodecException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import reactor.core.Disposable;
@@ -24,8 +28,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * An OpenFeature provider that reads flags from a topic: the key is the name of the flag, the value is JSON. It emits
- * {@code PROVIDER_CONFIGURATION_CHANGED} when a flag changes. All users see the same value; there is no targeting. The
- * class does not depend on Spring.
+ * {@code PROVIDER_CONFIGURATION_CHANGED} for each batch of changed flags. All users see the same value; there is no
+ * targeting. The class does not depend on Spring.
  */
 public final class GossipFeatureProvider extends EventProvider {
 
@@ -34,7 +38,18 @@ public final class GossipFeatureProvider extends EventProvider {
     /** Time for OpenFeature to record a failed initialization, which would otherwise overwrite the recovery. */
     private static final Duration ERROR_HANDLING_TIME = Duration.ofSeconds(1);
 
-    private final Topic<String, Object> flags;
+    /** Changes are collected for this long, since OpenFeature may start threads for each event. */
+    private static final Duration BATCH_TIME = Duration.ofMillis(100);
+
+    private static final int MAX_BATCH = 100_000;
+    private static final Codec<Object> JSON = Codec.json(Object.class);
+    private static final Map<String, Boolean> SWITCHES = Map.of("on", true, "off", false);
+
+    private final Topic<String, ?> flags;
+
+    /** Returns what a value of the topic may stand for, the preferred meaning first. */
+    private final Function<Object, List<Object>> meanings;
+
     private final Duration readyTimeout;
     private final Disposable.Swap watching = Disposables.swap();
 
@@ -44,8 +59,36 @@ public final class GossipFeatureProvider extends EventProvider {
     }
 
     GossipFeatureProvider(Topic<String, Object> flags, Duration readyTimeout) {
+        this(flags, value -> List.of(value), readyTimeout);
+    }
+
+    private GossipFeatureProvider(
+            Topic<String, ?> flags, Function<Object, List<Object>> meanings, Duration readyTimeout) {
         this.flags = flags;
+        this.meanings = meanings;
         this.readyTimeout = readyTimeout;
+    }
+
+    GossipFeatureProvider copy() {
+        return new GossipFeatureProvider(flags, meanings, readyTimeout);
+    }
+
+    static GossipFeatureProvider ofValues(Topic<String, ?> flags) {
+        return new GossipFeatureProvider(flags, value -> List.of(value), READY_TIMEOUT);
+    }
+
+    /** Returns a provider for a topic of texts. A text is JSON, {@code on} or {@code off}, and else only a string. */
+    static GossipFeatureProvider ofTexts(Topic<String, String> flags) {
+        return new GossipFeatureProvider(flags, text -> meaningsOf((String) text), READY_TIMEOUT);
+    }
+
+    private static List<Object> meaningsOf(String text) {
+        try {
+            Object parsed = SWITCHES.containsKey(text) ? SWITCHES.get(text) : JSON.decode(Bytes.utf8(text));
+            return parsed == null ? List.of(text) : List.of(parsed, text);
+        } catch (RuntimeException noJson) {
+            return List.of(text);
+        }
     }
 
     /** Returns the spec of a topic of flags. A flag is a boolean, a number, a string, or an object or list of these. */
@@ -77,23 +120,25 @@ public final class GossipFeatureProvider extends EventProvider {
                                 emitProviderReady(ProviderEventDetails.builder().build()));
         watching.update(recovery.thenMany(flags.changes(Watch.<String>all().updatesOnly()))
                 .flatMapIterable(GossipFeatureProvider::changedFlags)
-                .subscribe(this::emitFlagChanged, closed -> {}));
+                .bufferTimeout(MAX_BATCH, BATCH_TIME)
+                .subscribe(this::emitFlagsChanged, closed -> {}));
         if (!isReady) {
             throw new GeneralError(
                     "topic '" + flags.name() + "' is not ready after " + readyTimeout + "; flags may be missing");
         }
     }
 
-    private static List<String> changedFlags(Change<String, Object> change) {
-        if (change instanceof Change.Put<String, Object> put) {
+    private static List<String> changedFlags(Change<String, ?> change) {
+        if (change instanceof Change.Put<String, ?> put) {
             return List.of(put.key());
         }
-        return change instanceof Change.Removed<String, Object> removed ? List.of(removed.key()) : List.of();
+        return change instanceof Change.Removed<String, ?> removed ? List.of(removed.key()) : List.of();
     }
 
-    private void emitFlagChanged(String flag) {
-        emitProviderConfigurationChanged(
-                ProviderEventDetails.builder().flagsChanged(List.of(flag)).build());
+    private void emitFlagsChanged(List<String> changed) {
+        emitProviderConfigurationChanged(ProviderEventDetails.builder()
+                .flagsChanged(changed.stream().distinct().toList())
+                .build());
     }
 
     @Override
@@ -104,20 +149,31 @@ public final class GossipFeatureProvider extends EventProvider {
 
     /** Evaluates a flag. {@code read} converts its value, and returns empty if the value has another type. */
     private <T> ProviderEvaluation<T> evaluation(String flag, T otherwise, Function<Object, Optional<T>> read) {
-        Optional<Object> value = Optional.ofNullable(flags.get(flag));
-        Optional<T> wanted = value.flatMap(read);
-        if (wanted.isPresent()) {
-            return ProviderEvaluation.<T>builder()
-                    .value(wanted.get())
-                    .reason(Reason.STATIC.toString())
-                    .build();
+        Object value;
+        try {
+            value = flags.get(flag);
+        } catch (CodecException unreadable) {
+            return error(otherwise, ErrorCode.PARSE_ERROR, String.valueOf(unreadable.getMessage()));
         }
+        if (value == null) {
+            return error(otherwise, ErrorCode.FLAG_NOT_FOUND, "there is no flag " + flag);
+        }
+        return meanings.apply(value).stream()
+                .flatMap(meaning -> read.apply(meaning).stream())
+                .findFirst()
+                .<ProviderEvaluation<T>>map(wanted -> ProviderEvaluation.<T>builder()
+                        .value(wanted)
+                        .reason(Reason.STATIC.toString())
+                        .build())
+                .orElseGet(() -> error(otherwise, ErrorCode.TYPE_MISMATCH, "the flag " + flag + " is " + value));
+    }
+
+    private static <T> ProviderEvaluation<T> error(T otherwise, ErrorCode code, String message) {
         return ProviderEvaluation.<T>builder()
                 .value(otherwise)
                 .reason(Reason.ERROR.toString())
-                .errorCode(value.isEmpty() ? ErrorCode.FLAG_NOT_FOUND : ErrorCode.TYPE_MISMATCH)
-                .errorMessage(
-                        value.map(other -> "the flag " + flag + " is " + other).orElse("there is no flag " + flag))
+                .errorCode(code)
+                .errorMessage(message)
                 .build();
     }
 
@@ -138,6 +194,19 @@ public final class GossipFeatureProvider extends EventProvider {
     @Override
     public ProviderEvaluation<Integer> getIntegerEvaluation(String flag, Integer otherwise, EvaluationContext context) {
         return evaluation(flag, otherwise, as(Integer.class));
+    }
+
+    /** OpenFeature's own method reads a double, and so refuses numbers beyond 2^53. */
+    @Override
+    public ProviderEvaluation<Long> getLongEvaluation(String flag, Long otherwise, EvaluationContext context) {
+        return evaluation(
+                flag,
+                otherwise,
+                value -> as(Number.class)
+                        .apply(value)
+                        .filter(number ->
+                                !(number instanceof BigInteger) && number.doubleValue() == (double) number.longValue())
+                        .map(Number::longValue));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.openfeature.sdk.Client;
 import dev.openfeature.sdk.ErrorCode;
+import dev.openfeature.sdk.ImmutableContext;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Flux;
 
 /** Checks that OpenFeature reads flags from a topic, and is notified when they change. */
 class FeatureProviderTest {
@@ -65,7 +68,69 @@ class FeatureProviderTest {
                             .isEqualTo(ErrorCode.TYPE_MISMATCH);
                     assertThat(client.getStringDetails("unknown", "none").getErrorCode())
                             .isEqualTo(ErrorCode.FLAG_NOT_FOUND);
-                    DiscoveryTest.await("told", () -> changes.contains(List.of("shop")));
+                    DiscoveryTest.await("told", () -> changes.stream().anyMatch(batch -> batch.contains("shop")));
                 });
+    }
+
+    @Test
+    void manyChangedFlagsAreReportedInFewEventsAndTheProviderEndsWithTheApplication() {
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.features=features")
+                .run(context -> {
+                    Client client = OpenFeatureAPI.getInstance().getClient();
+                    DiscoveryTest.await(
+                            "ready",
+                            () -> client.getProviderState() == ProviderState.READY
+                                    && client.getStringDetails("f0", "").getErrorCode() == ErrorCode.FLAG_NOT_FOUND);
+                    Queue<List<String>> changes = new ConcurrentLinkedQueue<>();
+                    client.onProviderConfigurationChanged(event -> changes.add(event.getFlagsChanged()));
+
+                    context.getBean(GossipNode.class)
+                            .topic(GossipFeatureProvider.topic("features"))
+                            .putAll(Flux.range(0, 1_000).map(i -> Map.entry("f" + i, Long.MAX_VALUE - i)))
+                            .block(Applications.LIMIT);
+
+                    DiscoveryTest.await(
+                            "all are reported",
+                            () -> changes.stream().mapToInt(List::size).sum() == 1_000);
+                    assertThat(changes).hasSizeLessThan(100);
+                    assertThat(client.getLongValue("f1", 0L)).isEqualTo(Long.MAX_VALUE - 1);
+                });
+
+        assertThat(OpenFeatureAPI.getInstance().getProvider()).isNotInstanceOf(GossipFeatureProvider.class);
+    }
+
+    @Test
+    void aValueThatIsNoJsonIsAParseError() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            GossipFeatureProvider provider =
+                    new GossipFeatureProvider(cluster.node("n1").topic(GossipFeatureProvider.topic("flags")));
+            cluster.node("n2")
+                    .topic(Applications.Flags.FLAGS)
+                    .put("broken", "{")
+                    .block();
+            cluster.runUntilConverged();
+
+            assertThat(provider.getBooleanEvaluation("broken", true, new ImmutableContext())
+                            .getErrorCode())
+                    .isEqualTo(ErrorCode.PARSE_ERROR);
+        }
+    }
+
+    @Test
+    void aContextThatIsStartedAgainProvidesTheFlagsAgain() {
+        ApplicationContextRunner shop = Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.features=flags", "spring.cloud.refresh.on-restart.enabled=false");
+        shop.run(first -> {
+            Applications.flags(first).put("owner", "first").block(Applications.LIMIT);
+            first.stop();
+            shop.run(second -> assertThat(second).hasNotFailed());
+
+            first.start();
+
+            Client client = OpenFeatureAPI.getInstance().getClient();
+            DiscoveryTest.await(
+                    "its flag", () -> client.getStringValue("owner", "").equals("first"));
+        });
     }
 }

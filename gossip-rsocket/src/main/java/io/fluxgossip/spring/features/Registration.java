@@ -1,0 +1,53 @@
+package io.fluxgossip.spring.features;
+
+import dev.openfeature.sdk.NoOpProvider;
+import dev.openfeature.sdk.OpenFeatureAPI;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Ties the default provider of OpenFeature, which is global, to an application context. Spring's tests keep several
+ * contexts, and start the one whose turn it is again. A context that has ended leaves no provider behind.
+ */
+final class Registration implements SmartLifecycle, DisposableBean {
+
+    private volatile GossipFeatureProvider provider;
+    private volatile boolean isRunning;
+    private volatile boolean wasStopped;
+
+    Registration(GossipFeatureProvider provider) {
+        this.provider = provider;
+    }
+
+    private boolean isDefault() {
+        return provider.equals(OpenFeatureAPI.getInstance().getProvider());
+    }
+
+    /** A provider that was replaced has been shut down for good, so this registers a copy. */
+    @Override
+    public void start() {
+        if (wasStopped && !isDefault()) {
+            provider = provider.copy();
+            OpenFeatureAPI.getInstance().setProvider(provider);
+        }
+        isRunning = true;
+    }
+
+    @Override
+    public void stop() {
+        isRunning = false;
+        wasStopped = true;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public void destroy() {
+        if (isDefault()) {
+            OpenFeatureAPI.getInstance().setProvider(new NoOpProvider());
+        }
+    }
+}
