@@ -29,9 +29,10 @@ import org.springframework.core.annotation.AliasFor;
  * }
  * }</pre>
  *
- * <p>Time advances only when the test says so. A test that waits for the cluster or for an HTTP response sets {@link
- * #runningTime}, or calls {@link SimulatedCluster#runByItself} first. Tests that share a context share its cluster, so
- * time goes on running in later tests unless the result of that call is disposed.
+ * <p>Time runs while the application starts, and then advances only when the test says so. A test that waits for the
+ * cluster or for an HTTP response sets {@link #runningTime}, or calls {@link SimulatedCluster#runByItself} first. Tests
+ * that share a context share its cluster, so time goes on running in later tests unless the result of that call is
+ * disposed. Each class begins with a healed network.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -3,9 +3,10 @@ package io.fluxgossip.spring.test;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
-import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 
 /** Replaces the node of the application by one on a virtual network. */
 @Configuration(proxyBeanMethods = false)
@@ -13,7 +14,7 @@ class SimulatedNode {
 
     private static final int NODES = 3;
 
-    /** The seed is fixed, so that each run of a test is repeatable. */
+    /** The seed is fixed, so that the runs of a test are alike. */
     private static final long SEED = 1;
 
     @Bean
@@ -22,10 +23,9 @@ class SimulatedNode {
         return SimulatedCluster.of(NODES, SEED, node -> node.storage(storage));
     }
 
-    /** The other nodes stand for other instances of the application, so they have its topics. */
     @Bean
-    SmartInitializingSingleton gossipTopicsOnAllNodes(SimulatedCluster cluster) {
-        return () -> cluster.openTopicsOf("n1");
+    StartingTime gossipStartingTime(SimulatedCluster cluster, BeanFactory beans) {
+        return new StartingTime(cluster, beans.containsBean(RunningTime.MARK));
     }
 
     /** Logs a hint for callers that wait without progress. */
@@ -36,6 +36,7 @@ class SimulatedNode {
 
     /** Returns the node of the application. It has no destroy method, since the cluster closes it. */
     @Bean(destroyMethod = "")
+    @DependsOn("gossipStartingTime")
     GossipNode gossipNode(SimulatedCluster cluster) {
         return cluster.node("n1");
     }
