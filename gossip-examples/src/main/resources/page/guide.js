@@ -1,6 +1,7 @@
 // The guided tour: three uses and a partition. Each step acts on the cluster, and then reports the result.
 import { act, say } from './actions.js';
 import { duration, list } from './text.js';
+import { mark } from './timeline.js';
 import { costOf, show as showResult } from './uses.js';
 
 /** Milliseconds after which a step without a result reports "not yet", so that the next one can begin. */
@@ -21,7 +22,7 @@ const haveAll = (nodes, value) => nodes.every(node => node.text === value);
 const resume = view => Promise.all(view.nodes.filter(node => node.state === 'paused')
   .map(node => act({ do: 'resume', node: node.name })));
 
-const CONVERGED = 'flags.converged().subscribe(\n  state -> show(state.get("colour")));';
+const CONVERGED = 'flags.converged(Ack.holders()).subscribe(\n  state -> show(state.get("colour")));';
 
 const STEPS = [
   {
@@ -76,8 +77,8 @@ const STEPS = [
       await act({ do: 'pause', node: up(view).at(-1).name });
       await put(up(view)[0].name, 'pink');
     },
-    isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.waitingFor.join() === up(view).at(-1).name,
-    tell: ({ uses }) => `converged() stays ${uses.converged}, and waits for ${list(uses.waitingFor)}`,
+    isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.lacking.join() === up(view).at(-1).name,
+    tell: ({ uses }) => `converged() stays ${uses.converged}, and waits for ${list(uses.lacking)}`,
   },
   {
     title: 'Resume the node',
@@ -149,7 +150,7 @@ function show() {
 export function follow(view) {
   panel.hidden = !view.uses;
   newest = view;
-  showResult(current, view);
+  showResult(current, results[STEPS.indexOf(current)], view);
   waiting?.();
 }
 
@@ -178,6 +179,7 @@ button.addEventListener('click', async () => {
     topics.value = step.topic;
     topics.dispatchEvent(new Event('change'));
   }
+  mark(`step ${results.length + 1}`);
   try {
     const start = performance.now();
     await step.act(newest);
@@ -191,6 +193,7 @@ button.addEventListener('click', async () => {
   }
   button.disabled = false;
   show();
+  follow(newest);
 });
 
 show();

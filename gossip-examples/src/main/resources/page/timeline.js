@@ -1,4 +1,5 @@
-// A strip for each node with the colours of the values that it had, and one for converged(). Cuts are outlined.
+// A strip for each node with the colours of the values that it had, and one for converged(). Steps of the guide, cuts
+// and writes are marked above the strips, and the time below them.
 import { colourOf } from './colours.js';
 import { viewOf } from './view.js';
 
@@ -7,6 +8,11 @@ const SHORTEST = 1_000;
 const PACE = 250;
 const LABEL = 88;
 const MAX_LABELS = 12;
+
+/** Heights of the row of marks and of the time axis, and the least distance of two labels in them. */
+const MARKS = 16;
+const AXIS = 18;
+const GAP = 44;
 
 const canvas = document.getElementById('strips');
 
@@ -18,6 +24,14 @@ let samples = [];
 
 /** The recording that is shown, if it is one, with the topic and the moment. */
 let played;
+
+/** The steps of the guide that have begun, each with its text and time. */
+let steps = [];
+
+export function mark(text) {
+  const now = performance.now();
+  steps = [...steps.filter(step => step.at > now - LONGEST), { text, at: now }];
+}
 
 function sample(view, at) {
   const values = new Map(view.nodes.map(node => [node.name, node.isUp ? node.value ?? '' : undefined]));
@@ -52,6 +66,7 @@ export function showRecording({ recording, millis }, topic) {
 
 export function clear() {
   samples = [];
+  steps = [];
   played = undefined;
 }
 
@@ -76,45 +91,65 @@ function draw() {
   const names = [...last.values.keys()];
   const isLabelled = names.length <= MAX_LABELS;
   const left = isLabelled ? LABEL : 0;
-  const row = (height - 18) / names.length;
+  const row = (height - MARKS - AXIS) / names.length;
   const x = at => left + (width - left) * Math.max(0, 1 - (now - at) / span);
   names.forEach((name, place) => {
     if (isLabelled) {
       pen.fillStyle = style.color;
-      pen.fillText(name, 0, row * (place + 0.5) + 4, LABEL - 8);
+      pen.fillText(name, 0, MARKS + row * (place + 0.5) + 4, LABEL - 8);
     }
     spans(sample => sample.values.get(name)).forEach(({ value, from, to }) => {
       if (value !== undefined) {
         pen.fillStyle = value === '' ? style.getPropertyValue('--line') : colourOf(value);
-        pen.fillRect(x(from), row * place, Math.max(1, x(to ?? now) - x(from)), row - (row > 6 ? 3 : 0));
+        pen.fillRect(x(from), MARKS + row * place, Math.max(1, x(to ?? now) - x(from)), row - (row > 6 ? 3 : 0));
       }
     });
   });
+  axis(pen, style, x, now, span, height);
   marks(pen, style, x, now, height);
   if (played) {
     pen.fillStyle = style.color;
-    pen.fillRect(x(played.millis) - 1, 0, 2, height - 18);
+    pen.fillRect(x(played.millis) - 1, MARKS, 2, height - MARKS - AXIS);
   }
 }
 
-function marks(pen, style, x, now, height) {
-  const strips = height - 18;
-  pen.strokeStyle = pen.fillStyle = style.getPropertyValue('--bad');
-  pen.setLineDash([4, 4]);
-  const cuts = spans(sample => sample.isCut).filter(span => span.value);
-  cuts.forEach(({ from, to }) => {
-    pen.strokeRect(x(from), 1, x(to ?? now) - x(from) - 1, strips - 2);
-    pen.fillText('cut', x(from), height - 3);
-  });
+/** Labels the time: since the beginning of a recording, and else before now. */
+function axis(pen, style, x, now, span, height) {
+  const perSecond = (x(now) - x(now - span)) / span * 1000;
+  const seconds = [1, 2, 5, 10, 30, 60, 300, 1800].find(step => step * perSecond > 1.5 * GAP) ?? span / 1000;
   pen.fillStyle = style.getPropertyValue('--faint');
-  let free = 0;
-  spans(sample => sample.write).slice(1).filter(span => span.value !== undefined).forEach(({ from }) => {
-    const isBesideCut = cuts.some(cut => Math.abs(x(cut.from) - x(from)) < 40);
-    if (x(from) > free && x(from) + 40 < x(now) && !isBesideCut) {
-      pen.fillText('write', x(from), height - 3);
-      free = x(from) + 40;
+  for (let tick = 0; tick * 1000 <= span; tick += seconds) {
+    const at = x(played ? tick * 1000 : now - tick * 1000);
+    pen.textAlign = at > x(now) - GAP / 2 ? 'right' : 'center';
+    pen.fillRect(at - 1, height - AXIS, 1, 4);
+    pen.fillText(played ? `${Math.round(tick)} s` : tick === 0 ? 'now' : `−${tick} s`, at, height - 3);
+  }
+  pen.textAlign = 'left';
+}
+
+/** Of labels that would overlap, that of a step is drawn before that of a cut, and that of a write last. */
+function marks(pen, style, x, now, height) {
+  const taken = [];
+  const label = (text, at, colour) => {
+    if (taken.every(other => Math.abs(other - x(at)) >= GAP)) {
+      taken.push(x(at));
+      pen.fillStyle = colour;
+      pen.fillText(text, Math.min(x(at) + 3, x(now) - GAP), MARKS - 5);
     }
+  };
+  steps.filter(step => step.at >= now - LONGEST).forEach(({ text, at }) => {
+    pen.fillStyle = style.color;
+    pen.fillRect(x(at), 0, 1, height - AXIS);
+    label(text, at, style.color);
   });
+  pen.strokeStyle = style.getPropertyValue('--bad');
+  pen.setLineDash([4, 4]);
+  spans(sample => sample.isCut).filter(span => span.value).forEach(({ from, to }) => {
+    pen.strokeRect(x(from), MARKS, x(to ?? now) - x(from) - 1, height - MARKS - AXIS - 1);
+    label('cut', from, pen.strokeStyle);
+  });
+  spans(sample => sample.write).slice(1).filter(span => span.value !== undefined && x(span.from) + GAP < x(now))
+    .forEach(({ from }) => label('write', from, style.getPropertyValue('--faint')));
 }
 
 /** Returns the periods in which `read` yields the same value. */

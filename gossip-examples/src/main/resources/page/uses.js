@@ -4,12 +4,13 @@ import { duration, list, write } from './text.js';
 
 const byId = id => document.getElementById(id);
 
-export function show(step, { uses, nodes }) {
+export function show(step, outcome, { uses, nodes }) {
   byId('result').hidden = !uses;
   if (!uses) {
     return;
   }
   write(byId('result-title'), step.title);
+  write(byId('outcome'), outcome ?? '');
   write(byId('code'), step.code);
   for (const id of ['ranking', 'costs', 'convergence']) {
     byId(id).hidden = id !== (step.result ?? 'convergence');
@@ -42,14 +43,14 @@ function showRanking({ rooms, lastMove }) {
   write(byId('move'), `${lastMove}. The ranking is that of ${rooms.node}.`);
 }
 
-function showConvergence({ held, converged, waitingFor }, first) {
+function showConvergence({ held, converged, lacking }, first) {
   for (const [id, value] of [['held', held], ['converged', converged]]) {
     write(byId(id), value ?? 'no value');
     byId(id).style.setProperty('--value', value ? colourOf(value) : 'var(--line)');
   }
   write(byId('held-by'), `${first?.name ?? 'no node'} holds`);
   const isWaiting = held !== converged;
-  write(byId('waiting'), isWaiting ? `converged() waits${waitingFor.length > 0 ? ` for ${list(waitingFor)}` : ''}.`
-    : waitingFor.length > 0 ? `converged() does not wait for members that have failed: ${list(waitingFor)}.`
+  write(byId('waiting'), isWaiting ? `converged() waits${lacking.length > 0 ? ` for ${list(lacking)}` : ''}.`
+    : lacking.length > 0 ? `converged() does not wait for members that have failed: ${list(lacking)}.`
       : 'Every member that is up holds this.');
 }

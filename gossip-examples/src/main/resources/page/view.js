@@ -5,7 +5,7 @@ export function viewOf(frame, name) {
   const topic = frame.topics.find(one => one.name === name) ?? { name };
   const states = lettersOf(frame.nodes, name);
   const writes = frame.writes.filter(one => one.topic === name && (!topic.key || one.key === topic.key));
-  const write = writes.at(-1);
+  const write = writes.findLast(one => isShown(one, frame.nodes));
   const { sides = [], oneWay = false, paused = [] } = frame.network ?? {};
   const nodes = frame.nodes.map(node => {
     const print = node.prints[name];
@@ -20,9 +20,23 @@ export function viewOf(frame, name) {
       ...held(node, name, states.get(print), frame.nodes[0]),
     };
   });
-  const view = { topic, nodes, write, uses: frame.uses, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
+  const view = { topic, nodes, write, uses: frame.uses && usesOf(frame), oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
   const fates = new Map(writes.map(one => [one.number, fateOf(one, view)]));
-  return { ...view, fates, fate: fates.get(write?.number) ?? NO_WRITE, summary: summaryOf(view) };
+  return { ...view, fates, fate: fates.get(write?.number) ?? (writes.length > 0 ? UNTIMED : NO_WRITE), summary: summaryOf(view) };
+}
+
+/** Whether the picture has the value of a write. Writes and values are read one after the other, so they can differ. */
+function isShown(write, nodes) {
+  return write.value === undefined || nodes.some(node => !node.values || (node.values[write.topic] ?? null) === write.value);
+}
+
+/** Adds to the results of the guide what the picture shows: the colour on the first node, and who has another one. */
+function usesOf({ uses, nodes, topics }) {
+  const up = nodes.filter(node => node.prints.flags !== undefined);
+  const isColour = topics.find(topic => topic.name === 'flags')?.key === 'colour';
+  const held = isColour ? up[0]?.values?.flags ?? null : uses.converged ?? null;
+  const lacking = up.filter(node => isColour && (node.values?.flags ?? null) !== held).map(node => node.name);
+  return { ...uses, converged: uses.converged ?? null, held, lacking };
 }
 
 /** The number of nodes that hold each state of a topic. */
@@ -73,6 +87,7 @@ export function groupsOf(nodes) {
 }
 
 const NO_WRITE = { large: '–', small: 'nothing was written yet', text: 'Nothing was written yet.', isEverywhere: false };
+const UNTIMED = { ...NO_WRITE, small: 'the last write was not timed', text: '' };
 
 /** Describes the progress of a write, as a short figure and as a sentence. */
 function fateOf(write, { nodes, sides, write: last }) {

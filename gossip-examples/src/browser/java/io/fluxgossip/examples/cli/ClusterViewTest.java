@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.WaitForSelectorState;
 import io.fluxgossip.Topic;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -143,6 +145,42 @@ class ClusterViewTest extends BrowserTest {
 
     private String diagram() {
         return page.locator("#picture").ariaSnapshot();
+    }
+
+    @Test
+    void captionsAreDerivedFromTheValuesInThePicture() {
+        Object captions = page.evaluate("""
+                async () => {
+                  const { viewOf } = await import('./view.js');
+                  const node = name =>
+                    ({ name, prints: { rooms: 'a', flags: 'b' }, values: { rooms: 'library', flags: 'red' } });
+                  const write = (number, value) =>
+                    ({ number, value, topic: 'rooms', key: 'user-1', writer: 'a', arrivals: { a: 0, b: 1 } });
+                  const view = viewOf({
+                    nodes: [node('a'), node('b')],
+                    topics: [{ name: 'rooms', key: 'user-1' }, { name: 'flags', key: 'colour' }],
+                    writes: [write(1, 'library'), write(2, 'garden')],
+                    uses: { converged: 'red' },
+                  }, 'rooms');
+                  return [view.fate.text.split(',')[0], view.uses.held, view.uses.lacking.length];
+                }""");
+
+        assertThat((List<?>) captions).isEqualTo(List.of("user-1 = library", "red", 0));
+    }
+
+    @Test
+    void theTimelineHasAnAxisAndMarksForTheSteps() {
+        page.evaluate("""
+                () => {
+                  const pen = document.getElementById('strips').getContext('2d');
+                  const fillText = pen.fillText.bind(pen);
+                  window.labels = new Set();
+                  pen.fillText = (text, ...place) => { labels.add(text); fillText(text, ...place); };
+                }""");
+
+        advanceGuide(1);
+
+        page.waitForFunction("() => ['now', '−1 s', 'step 1'].every(label => labels.has(label))");
     }
 
     /** Waits until the strip of {@code converged()} ends with this colour. */
@@ -355,6 +393,16 @@ class ClusterViewTest extends BrowserTest {
                     .setFullPage(width < 1_440)
                     .setPath(Path.of("target", "layout-" + name + "-" + step + ".png")));
             assertThat((List<?>) page.evaluate(PROBLEMS)).as("step %d", step).isEmpty();
+            if (width == 390) {
+                BoundingBox button =
+                        Objects.requireNonNull(page.locator("#next").boundingBox());
+                BoundingBox result =
+                        Objects.requireNonNull(page.locator("#result").boundingBox());
+                assertThat(result.y - button.y - button.height)
+                        .as("the result follows its button")
+                        .isBetween(0.0, 40.0);
+                assertThat(page.locator("#outcome").isVisible()).isTrue();
+            }
             if (width == 1_440) {
                 assertThat(page.evaluate("() => document.documentElement.scrollHeight"))
                         .isEqualTo(height);

@@ -168,19 +168,20 @@ public final class Watch {
 
     /** Emits the current frame. {@code open} says whether the page offers actions. */
     Mono<Frame> look(boolean open) {
+        Map<String, String> keys = Map.copyOf(shown); // Values and captions have to be about the same key.
         return Flux.fromIterable(nodes.values())
-                .flatMapSequential(this::view)
+                .flatMapSequential(node -> view(node, keys))
                 .collectList()
                 .map(views ->
-                        frame(open, Stream.concat(views.stream(), others()).toList()));
+                        frame(open, Stream.concat(views.stream(), others()).toList(), keys));
     }
 
-    private Frame frame(boolean open, List<NodeView> views) {
+    private Frame frame(boolean open, List<NodeView> views, Map<String, String> keys) {
         List<WriteView> writes = arrivals.last(); // read first, so that the links include their pushes
-        return new Frame(open, views, network.links(), topics(), writes, readings.traffic(), network.conditions());
+        return new Frame(open, views, network.links(), topics(keys), writes, readings.traffic(), network.conditions());
     }
 
-    private Mono<NodeView> view(GossipNode node) {
+    private Mono<NodeView> view(GossipNode node, Map<String, String> shownKeys) {
         return node.fingerprints()
                 .map(prints -> new NodeView(
                         node.id().name(),
@@ -188,7 +189,7 @@ public final class Watch {
                         node.address().toString(),
                         texts(prints),
                         keys(node),
-                        values(node),
+                        values(node, shownKeys),
                         Map.of(),
                         node.currentHealth().reasons()))
                 .onErrorReturn(NodeView.ofOther(node.id().name(), "gone", "", Map.of()));
@@ -206,10 +207,10 @@ public final class Watch {
         return keys;
     }
 
-    private Map<String, String> values(GossipNode node) {
+    private Map<String, String> values(GossipNode node, Map<String, String> shownKeys) {
         Map<String, String> values = new HashMap<>();
         for (Watched topic : topics) {
-            String key = shown.get(topic.name());
+            String key = shownKeys.get(topic.name());
             if (key != null && topic.on().apply(node) instanceof ReadableTopic<?, ?> readable) {
                 Object value = valueOf(readable, key);
                 if (value != null) {
@@ -248,14 +249,16 @@ public final class Watch {
         return member.state().toString().toLowerCase(Locale.ROOT);
     }
 
-    private List<TopicView> topics() {
+    private List<TopicView> topics(Map<String, String> shownKeys) {
         GossipNode first = first();
         return first == null
                 ? List.of()
-                : topics.stream().map(topic -> view(topic.on().apply(first))).toList();
+                : topics.stream()
+                        .map(topic -> view(topic.on().apply(first), shownKeys.get(topic.name())))
+                        .toList();
     }
 
-    private TopicView view(ReplicatedTopic topic) {
+    private TopicView view(ReplicatedTopic topic, @Nullable String shownKey) {
         String name = topic.name();
         return new TopicView(
                 name,
@@ -264,7 +267,7 @@ public final class Watch {
                 readings.mean(GossipMeter.DUPLICATES, name),
                 arrivals.percentile(name, 0.5),
                 arrivals.percentile(name, 0.99),
-                shown.get(name));
+                shownKey);
     }
 
     private static String mode(ReplicatedTopic topic) {
