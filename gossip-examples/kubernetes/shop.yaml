@@ -1,4 +1,7 @@
-# Three instances of the shop that find each other by the headless Service shop-gossip.
+# Three instances of the shop that find each other by the headless Service shop-gossip. docs/two-instances.md has the reasons.
+#   mvn install -pl gossip-examples/spring-shop -am -Pquick
+#   mvn -pl gossip-examples/spring-shop -Pquick spring-boot:build-image -Dspring-boot.build-image.imageName=spring-shop:latest
+#   kubectl apply -f gossip-examples/kubernetes/shop.yaml
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -21,11 +24,13 @@ spec:
       containers:
         - name: shop
           image: spring-shop:latest
+          # The tag latest would be pulled from a registry. Load the local image instead, as with kind load docker-image.
           imagePullPolicy: IfNotPresent
           ports:
             - {name: http, containerPort: 8080}
             - {name: gossip, containerPort: 7400}
           env:
+            # The buildpack's 10 MB are little for Netty.
             - name: JAVA_TOOL_OPTIONS
               value: -XX:MaxDirectMemorySize=64M
             - name: FLUXGOSSIP_NAME
@@ -46,6 +51,8 @@ spec:
           lifecycle:
             # Until all proxies have heard that this pod takes no more requests.
             preStop: {sleep: {seconds: 5}}
+          # The buildpack first sets aside 240 MB for code, 1 MB for each of up to 250 threads, metaspace and direct memory:
+          # https://paketo.io/docs/reference/java-reference/#memory-calculator
           resources:
             requests: {cpu: 250m, memory: 1Gi}
             limits: {memory: 1Gi}

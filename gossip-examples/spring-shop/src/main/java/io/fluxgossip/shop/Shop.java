@@ -1,5 +1,6 @@
 package io.fluxgossip.shop;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Service;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,7 +25,7 @@ class Shop {
     private final Topic<String, String> visitors;
     private final Flux<Map<String, Long>> visitorsByInstance;
 
-    Shop(GossipNode node, Topic<String, Boolean> flags, Topic<String, String> visitors) {
+    Shop(GossipNode node, Topic<String, Boolean> flags, @Qualifier("visitorsTopic") Topic<String, String> visitors) {
         this.node = node;
         this.flags = flags;
         this.visitors = visitors;
@@ -41,6 +43,12 @@ class Shop {
 
     Mono<Void> set(String flag, boolean on) {
         return flags.put(flag, on).then();
+    }
+
+    /** Sets a flag, and completes when the other instances have it, or have all failed. */
+    Mono<Void> setEverywhere(String flag, boolean on) {
+        return flags.put(flag, on, Put.heldBy(Ack.holders().orAlone(), Duration.ofSeconds(2)))
+                .then();
     }
 
     /** The shop now, then after each change. A subscriber is a visitor until it cancels. */

@@ -33,4 +33,16 @@ public class ShopApplication {
     TopicSpec<String, Integer> ratings() {
         return TopicSpec.of("ratings", Codec.utf8(), Codec.json(Integer.class));
     }
+
+    /** The names of the articles, by their ids. */
+    @Bean
+    TopicSpec<String, String> articles() {
+        return TopicSpec.of("articles", Codec.utf8(), Codec.utf8());
+    }
+
+    /** The imports that are complete, each with the instance that has made it. */
+    @Bean
+    TopicSpec<String, String> imports() {
+        return TopicSpec.of("imports", Codec.utf8(), Codec.utf8());
+    }
 }

@@ -32,6 +32,11 @@ class ShopController {
         return shop.set(flag, Boolean.parseBoolean(on));
     }
 
+    @PutMapping(path = "/flags/{flag}", params = "everywhere")
+    Mono<Void> setEverywhere(@PathVariable String flag, @RequestBody String on) {
+        return shop.setEverywhere(flag, Boolean.parseBoolean(on));
+    }
+
     @GetMapping("/prices/{article:\\w+}")
     Mono<String> price(@PathVariable String article) {
         return Mono.fromCallable(() -> prices.of(article)).subscribeOn(Schedulers.boundedElastic());

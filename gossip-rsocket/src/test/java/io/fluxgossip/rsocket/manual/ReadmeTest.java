@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
@@ -38,7 +39,7 @@ class ReadmeTest {
             // Switch the mode per topic: push each update, or compare at an interval.
             flags.switchTo(Mode.async(Duration.ofSeconds(1)), Scope.CLUSTER).subscribe();
             // Subscribe to the state that all members hold.
-            flags.converged().subscribe(state -> show("everywhere", state.entries()));
+            flags.converged(Ack.holders()).subscribe(state -> show("everywhere", state.entries()));
             // README ends
             cluster.advance(Duration.ofSeconds(5));
 

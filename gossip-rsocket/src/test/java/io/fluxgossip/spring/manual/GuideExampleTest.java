@@ -2,16 +2,23 @@ package io.fluxgossip.spring.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.openfeature.sdk.Client;
+import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
+import io.fluxgossip.spring.cache.GossipCacheManager;
+import io.fluxgossip.spring.cloud.DiscoveryTest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import reactor.netty.http.client.HttpClient;
@@ -77,12 +84,46 @@ class GuideExampleTest {
         }
     }
 
+    /** Uses the YAML, the beans and the properties of the page at once, with free ports instead of the fixed ones. */
+    @Test
+    void theSnippetsWorkTogetherAndOneInstanceDoesNotWaitForTheOther() throws IOException {
+        String yaml = page.split("```yaml\n", -1)[1].split("```", -1)[0];
+        try (ServerSocket own = new ServerSocket(0);
+                ServerSocket other = new ServerSocket(0)) {
+            yaml = yaml.replace(":7400", ":" + own.getLocalPort()).replace(":7401", ":" + other.getLocalPort());
+        }
+        String[] ofYaml = yaml.replace("fluxgossip:\n", "")
+                .replace("\n  ", "\nfluxgossip.")
+                .split("\n", -1);
+        List<String> properties = found("`(fluxgossip\\.[a-z]+: \\w+)`", page);
+        assertThat(properties).containsExactly("fluxgossip.features: flags", "fluxgossip.caches: true");
+
+        Applications.web(GuideExample.Topics.class, GuideExample.FlagsController.class)
+                .withPropertyValues(ofYaml)
+                .withPropertyValues(properties.toArray(String[]::new))
+                .run(context -> {
+                    Applications.flags(context).ready().block(Duration.ofSeconds(6)); // less than the usual wait
+                    HttpClient client = Applications.client(context.getSourceApplicationContext());
+                    Stream.of("dark-mode/on", "limit/5", "colour/red")
+                            .forEach(flag -> client.put()
+                                    .uri("/flags/" + flag)
+                                    .response()
+                                    .block(Applications.LIMIT));
+
+                    Client features = OpenFeatureAPI.getInstance().getClient();
+                    DiscoveryTest.await("the flag", () -> features.getBooleanValue("dark-mode", false));
+                    assertThat(features.getIntegerValue("limit", 0)).isEqualTo(5);
+                    assertThat(features.getStringValue("colour", "")).isEqualTo("red");
+                    assertThat(context).hasSingleBean(GossipCacheManager.class);
+                });
+    }
+
     @Test
     void theSettingsOfTheExampleExist() {
         List<String> lines = found("```yaml\n[^`]*?fluxgossip:\n(.*?)```", page);
-        assertThat(lines).hasSize(2);
+        assertThat(lines).hasSize(1);
         assertThat(found("([a-z-]+): ", String.join(" ", lines)))
-                .hasSize(6)
+                .hasSize(2)
                 .allSatisfy(setting -> assertThat(settings).contains("| `" + setting + "` |"));
     }
 

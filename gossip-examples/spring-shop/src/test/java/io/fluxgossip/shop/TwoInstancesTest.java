@@ -1,0 +1,163 @@
+package io.fluxgossip.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+
+/** Checks the table of docs/two-instances.md, with the settings of that page and real processes. */
+class TwoInstancesTest {
+
+    private static final Path PAGE = Path.of("../../docs/two-instances.md");
+    private static final int READY = 200;
+    private static final int NOT_READY = 503;
+
+    private final List<ShopProcess> started = new ArrayList<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @AfterEach
+    void stop() throws IOException {
+        for (ShopProcess shop : started) {
+            shop.close();
+        }
+    }
+
+    private static String firstBlock(String language) throws IOException {
+        return Files.readString(PAGE).split("```" + language + "\n", -1)[1].split("```", -1)[0];
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        assertThat(Flux.interval(Duration.ofMillis(200))
+                        .onBackpressureDrop()
+                        .publishOn(Schedulers.boundedElastic(), 1)
+                        .take(RunningShop.LIMIT.multipliedBy(2))
+                        .any(tick -> condition.getAsBoolean())
+                        .block())
+                .as(what)
+                .isTrue();
+    }
+
+    private ShopProcess start(@Nullable ShopProcess seed) throws IOException {
+        ShopProcess shop = new ShopProcess("shop-" + started.size(), folder, seed);
+        started.add(shop);
+        await(shop.name + " runs", () -> seed == null ? shop.readiness() != 0 : shop.readiness() == READY);
+        return shop;
+    }
+
+    private static void awaitImportBy(ShopProcess shop) {
+        await(
+                "the singleton has run on " + shop.name,
+                () -> shop.get("/catalog").contains(shop.name));
+    }
+
+    @Test
+    void theImportOfThePageIsThatOfTheShop() throws IOException {
+        assertThat(Path.of("src/main/java/io/fluxgossip/shop/Catalog.java"))
+                .content()
+                .containsIgnoringWhitespaces(firstBlock("java"));
+    }
+
+    /** One test, since each start of a process takes seconds. */
+    @Test
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void eachCellOfTheTableHolds() throws IOException {
+        Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
+        ShopProcess first = start(null);
+        ShopProcess second = start(first);
+        ShopProcess third = deploy(first, second);
+        cutOff(second, third);
+        ShopProcess last = crash(second, third);
+        restart(third, last);
+    }
+
+    /** Returns the instance that replaces the old one. */
+    private ShopProcess deploy(ShopProcess old, ShopProcess other) throws IOException {
+        assertThat(other.get("/catalog")).contains("Green tea");
+        assertThat(other.put("/flags/sale?everywhere", "true")).isTrue();
+
+        ShopProcess fresh = start(other);
+        assertThat(fresh.view()).contains("\"sale\":true");
+        assertThat(fresh.get("/prices/tea")).isEqualTo("2.50");
+        old.terminate();
+
+        assertThat(other.put("/flags/deployed?everywhere", "true")).isTrue();
+        assertThat(fresh.view()).contains("\"deployed\":true");
+        await("the singleton has left", () -> !other.get("/catalog").contains(old.name));
+        assertThat(other.put("/prices/tea", "3.00")).isTrue();
+        await("the eviction", () -> fresh.get("/prices/tea").equals("3.00"));
+        return fresh;
+    }
+
+    private void cutOff(ShopProcess one, ShopProcess other) {
+        List<ShopProcess> both = List.of(one, other);
+        both.forEach(shop -> shop.cable.cut());
+
+        assertThat(one.put("/flags/sale?everywhere", "true")).isFalse();
+        assertThat(one.put("/prices/tea", "4.00")).isTrue();
+        both.forEach(shop -> await("it is alone", () -> shop.put("/flags/alone?everywhere", "true")));
+        assertThat(other.put("/flags/sale", "false")).isTrue();
+        both.forEach(TwoInstancesTest::awaitImportBy);
+        assertThat(both).allMatch(shop -> shop.readiness() == READY);
+        assertThat(one.view()).contains("\"sale\":true");
+        assertThat(other.get("/prices/tea")).isEqualTo("3.00");
+
+        both.forEach(shop -> shop.cable.mend());
+        await("the later write wins", () -> one.view().contains("\"sale\":false"));
+        await("the eviction", () -> other.get("/prices/tea").equals("4.00"));
+    }
+
+    /** Returns the instance that replaces the crashed one. */
+    private ShopProcess crash(ShopProcess crashed, ShopProcess other) throws IOException {
+        await(
+                "they are one cluster",
+                () -> crashed.put("/flags/healed?everywhere", "true")
+                        && other.view().contains("healed")
+                        && other.get("/catalog").equals(crashed.get("/catalog")));
+        crashed.close();
+
+        assertThat(other.put("/flags/crashed?everywhere", "true")).isFalse();
+        assertThat(other.view()).contains("\"crashed\":true");
+        await("it is alone", () -> other.put("/flags/crashed?everywhere", "true"));
+        awaitImportBy(other);
+        assertThat(other.readiness()).isEqualTo(READY);
+        assertThat(other.put("/prices/tea", "5.00")).isTrue();
+
+        ShopProcess fresh = start(other);
+        assertThat(fresh.view()).contains("\"crashed\":true");
+        assertThat(fresh.get("/prices/tea")).isEqualTo("5.00");
+        return fresh;
+    }
+
+    private void restart(ShopProcess one, ShopProcess other) throws IOException {
+        one.close();
+        other.close();
+        Files.writeString(folder.resolve("database/tea"), "6.00");
+
+        ShopProcess first = start(null);
+        assertThat(first.readiness()).isEqualTo(NOT_READY);
+        ShopProcess second = start(first);
+        await("both are ready", () -> first.readiness() == READY);
+
+        assertThat(second.view()).doesNotContain("sale");
+        assertThat(first.get("/catalog")).contains("Green tea").containsAnyOf(first.name, second.name);
+        assertThat(first.put("/flags/sale?everywhere", "true")).isTrue();
+        assertThat(second.get("/prices/tea")).isEqualTo("6.00");
+    }
+}
