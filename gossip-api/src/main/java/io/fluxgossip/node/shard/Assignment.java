@@ -42,13 +42,10 @@ record Assignment(Map<String, Seat> seats, int atLeast) {
     /** Returns the id of the active candidate that is preferred for a row, however few there are; null if none is. */
     @Nullable
     String preferredFor(long rowHash) {
-        String best = null;
-        for (Map.Entry<String, Seat> seat : seats.entrySet()) {
-            if (seat.getValue().isActive && (best == null || outranks(seat.getKey(), best, rowHash))) {
-                best = seat.getKey();
-            }
-        }
-        return best;
+        return seats.keySet().stream()
+                .filter(id -> Objects.requireNonNull(seats.get(id)).isActive)
+                .reduce((best, id) -> outranks(id, best, rowHash) ? id : best)
+                .orElse(null);
     }
 
     /** Returns whether a candidate is preferred to another one. Two on the same node are ordered by their ids. */

@@ -124,20 +124,16 @@ final class Job<K, V> {
      * completed no longer counts as finished.
      */
     void stop() {
-        boolean isRunning;
+        Phase stopped;
         synchronized (this) {
-            boolean hasEffect = !isStopping && phase != Phase.ENDED;
+            stopped = isStopping ? Phase.ENDED : phase;
             isStopping = true;
-            if (!hasEffect) {
-                return;
-            }
-            isRunning = phase == Phase.RUNNING;
-            phase = isRunning ? phase : Phase.ENDED;
+            phase = stopped == Phase.WAITING ? Phase.ENDED : phase;
         }
-        if (isRunning) {
+        if (stopped == Phase.RUNNING) {
             timer.update(shared.loop.schedule(this::cancelLate, shared.stopLimit.toMillis()));
             stop.complete();
-        } else {
+        } else if (stopped == Phase.WAITING) {
             timer.dispose();
             shared.onEnd.accept(this, null);
         }

@@ -108,14 +108,11 @@ final class Jobs<K, V> {
             Pace pace = job == null || isSameRow
                     ? last
                     : last.afterChange(shared.loop().now());
-            if (value != null
-                    && isOwn
-                    && coordination.mayStart()
-                    && coordination.predecessorOf(hash).isEmpty()) {
-                start(new Job<>(shared, key, value, hash, pace));
-                return;
-            }
             if (value != null && isOwn) {
+                if (coordination.mayStart() && coordination.predecessorOf(hash).isEmpty()) {
+                    start(new Job<>(shared, key, value, hash, pace));
+                    return;
+                }
                 blocked.add(key);
             }
             if (pace.runs() > 0) {
