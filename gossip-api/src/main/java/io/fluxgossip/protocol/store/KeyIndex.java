@@ -406,10 +406,7 @@ final class KeyIndex {
         Optional<Entry> held = Optional.ofNullable(history.find(timestamp));
         held.ifPresent(this::removeEntry);
         for (DormantTombstone dormant : history.dormantTombstones().between(timestamp - 1, timestamp)) {
-            history.removeDormant(timestamp);
-            deletedKeys.remove(dormant.keyHash());
-            fingerprint.addToState(-versionHash(history, timestamp));
-            dormantCount = deletedKeys.size();
+            removeDormant(dormant.keyHash(), timestamp, history);
         }
         histories.retireIfFinished(history);
         return held.map(Update::dropped);
