@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +86,26 @@ class OverloadTest {
         producer.join(LIMIT.toMillis());
         answered.await();
         assertThat(refusal.get()).isNull();
+    }
+
+    @Test
+    void callerThatMayBlockWaitsBehindAFewHundredCalls() throws InterruptedException {
+        AtomicInteger calls = new AtomicInteger();
+        Thread producer = new Thread(() -> {
+            while (calls.incrementAndGet() < 10_000) {
+                topic.put("k", "v").subscribe();
+            }
+        });
+        producer.start();
+        while (producer.isAlive() && !(LockSupport.getBlocker(producer) instanceof AbstractQueuedSynchronizer)) {
+            Thread.onSpinWait();
+        }
+        int queued = calls.get();
+        free.countDown();
+        producer.join(LIMIT.toMillis());
+
+        assertThat(queued).isLessThanOrEqualTo(256);
+        assertThat(calls).hasValue(10_000);
     }
 
     @Test

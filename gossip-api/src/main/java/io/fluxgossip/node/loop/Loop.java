@@ -361,6 +361,9 @@ public final class Loop {
                 waitingCalls.release(permits);
                 call.run();
             });
+            if (permits > 0 && mayBlock()) {
+                serialLoop.slowDownCaller();
+            }
         }
         if (call.steps.incrementAndGet() == Call.READY) {
             delivery.emitOnCaller(call);

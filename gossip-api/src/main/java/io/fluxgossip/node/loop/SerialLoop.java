@@ -2,6 +2,7 @@ package io.fluxgossip.node.loop;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,11 @@ final class SerialLoop {
     /** Longest time that a caller waits for the loop. After that, no caller waits until the backlog is gone. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Number of calls that are queued before their callers wait for the backlog, and the limit of that wait. */
+    private static final int CALLS_PER_WAIT = 256;
+
+    private static final long MAX_BACKLOG_WAIT_SECONDS = 2;
+
     /** Number of frames of {@link #reserveStack}, which together are deeper than the tasks of the loop. */
     private static final int RESERVED_FRAMES = 96;
 
@@ -65,6 +71,9 @@ final class SerialLoop {
 
     /** Whether a caller has waited in vain, and its backlog has not been processed yet. */
     private volatile boolean isStalled;
+
+    /** Number of calls that were queued by threads that may block, since the last wait for the backlog ended. */
+    private final AtomicInteger callsSinceWait = new AtomicInteger();
 
     /** The first assertion that has failed in a task; null if none has. */
     private volatile @Nullable AssertionError failedAssertion;
@@ -143,6 +152,29 @@ final class SerialLoop {
             }
         }
         return true;
+    }
+
+    /**
+     * Lets a caller that has queued many calls wait until they have run. Frames of peers and timers share the queue, so
+     * a full one would delay them by seconds. If the time runs out, a task may be waiting for this caller, so no caller
+     * waits until the backlog has moved.
+     */
+    void slowDownCaller() {
+        if (callsSinceWait.incrementAndGet() < CALLS_PER_WAIT) {
+            return;
+        }
+        CountDownLatch reached = new CountDownLatch(1);
+        run(reached::countDown);
+        try {
+            if (reached.await(MAX_BACKLOG_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                callsSinceWait.set(0);
+            } else {
+                callsSinceWait.set(Integer.MIN_VALUE);
+                run(() -> callsSinceWait.set(0));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**
