@@ -25,6 +25,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -41,6 +42,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
@@ -222,6 +224,45 @@ class ObserverTest {
             assertThat(cluster.nodes())
                     .allSatisfy(node -> assertThat(node.topic(VIEWS).keys()).isEmpty());
             assertThat(removed).containsExactly("old");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anObserverFollowsARestartWithAnyFormOfDigest(Reconciliation form) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            TopicSpec<String, String> spec = FLAGS.reconciliation(form);
+            await(cluster, cluster.node("n1").topic(spec).put("old", "v"));
+            Topic<String, String> observed = observe(cluster, "o").topic(spec);
+            cluster.runUntil(() -> observed.containsKey("old"));
+
+            cluster.crash("n1");
+            GossipNode restarted = cluster.restart("n1");
+            cluster.advance(ofSeconds(20));
+            await(cluster, restarted.topic(spec).put("new", "v"));
+            cluster.advance(ofSeconds(30));
+
+            assertThat(observed.keys()).containsExactly("new");
+        }
+    }
+
+    @Test
+    void anObserverKeepsAValueThatANewMemberHasYetToFetchFromAnUnconnectedOne() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
+            cluster.node("n2").topic(FLAGS);
+            await(cluster, cluster.node("n1").topic(FLAGS).put("k", "v"));
+            Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
+            cluster.advance(ofSeconds(10));
+            await(cluster, cluster.node("n1").leave());
+            cluster.cut(List.of("n2"), List.of("o", "n3"));
+            cluster.advance(ofSeconds(3));
+
+            cluster.node("n3").topic(FLAGS);
+            cluster.advance(ofSeconds(20));
+            assertThat(observed.keys()).containsExactly("k");
+
+            cluster.advance(ofSeconds(30));
+            assertThat(observed.keys()).as("as through a tunnel").isEmpty();
         }
     }
 

@@ -30,6 +30,9 @@ final class DigestForms {
      */
     @SuppressWarnings("deprecation") // a switch needs the constants
     static DigestRequest opening(OpenTopic topic, Supplier<DigestMemory> memory, CoreContext context) {
+        if (context.isObserver()) {
+            return topic.compareRequest(); // Only this is answered with the digest that the observer has to follow.
+        }
         return switch (of(topic)) {
             case AUTO, SKETCH -> topic.compareRequest();
             case HANDSHAKE -> wholeDigest(topic);

@@ -49,6 +49,9 @@ final class DivergenceChecks {
         /** The sketch of the peer's state while it is being received; otherwise null. */
         private @Nullable IncomingStateSketch sketch;
 
+        /** The peer's digest when the last sketch was requested. */
+        Digest sketchedDigest = Digest.EMPTY;
+
         /** Requests for single writes, which wait until no other exchange with the peer is in progress. */
         private final Deque<DigestRequest.Writes> requests = new ArrayDeque<>();
 

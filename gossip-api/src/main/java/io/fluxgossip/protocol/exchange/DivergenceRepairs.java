@@ -100,6 +100,7 @@ public final class DivergenceRepairs {
         long upTo = Math.min(topic.replica().expectedPeerState().sharedUpTo(peerDigest), context.maxTimestamp());
         IncomingStateSketch sketch = new IncomingStateSketch(topic.name(), key, upTo, topic.replica());
         check.setSketch(sketch);
+        check.sketchedDigest = peerDigest;
         context.add(new Effect.Stream(sync.peer(), sketch.request()));
     }
 
@@ -114,7 +115,10 @@ public final class DivergenceRepairs {
         if (sketch.isDecoded()) {
             SketchKey key = sketch.request().key();
             check.queueRequests(
-                    topic.name(), key, sketch.versionsOnlyOnPeer(), toOffer(topic, key, sketch.versionsOnlyLocal()));
+                    topic.name(),
+                    key,
+                    sketch.versionsOnlyOnPeer(),
+                    toOffer(topic, key, sketch.versionsOnlyLocal(), check.sketchedDigest));
             check.setSketch(null);
         } else if (!expectsMore || sketch.isHopeless()) {
             check.setSketch(null);
@@ -125,17 +129,20 @@ public final class DivergenceRepairs {
     // Transferring them
 
     /** Offers entries that were not in the peer's whole state. The peer decides whether it has lost or deleted them. */
-    void offer(PeerSync sync, OpenTopic topic, List<Entry> entries) {
+    void offer(PeerSync sync, OpenTopic topic, List<Entry> entries, Digest peerDigest) {
         SketchKey key = SketchOffers.randomKey(context);
         HashedOrigins origins = new HashedOrigins(key, topic.replica());
         List<HashedVersion> offered = entries.stream()
                 .map(entry -> origins.hashedVersion(entry.origin(), entry.timestamp()))
                 .toList();
-        sync.divergences().of(topic.name()).queueRequests(topic.name(), key, List.of(), toOffer(topic, key, offered));
+        sync.divergences()
+                .of(topic.name())
+                .queueRequests(topic.name(), key, List.of(), toOffer(topic, key, offered, peerDigest));
     }
 
     /** An observer offers only its own writes, and removes the others that the member lacks. */
-    private List<HashedVersion> toOffer(OpenTopic topic, SketchKey key, List<HashedVersion> onlyLocal) {
+    private List<HashedVersion> toOffer(
+            OpenTopic topic, SketchKey key, List<HashedVersion> onlyLocal, Digest peerDigest) {
         if (!context.isObserver()) {
             return onlyLocal;
         }
@@ -143,7 +150,7 @@ public final class DivergenceRepairs {
         List<HashedVersion> own = new ArrayList<>();
         for (HashedVersion version : onlyLocal) {
             NodeId origin = origins.resolveOrigin(version.origin());
-            if (origin != null && !topic.following().discard(new Version(version.timestamp(), origin))) {
+            if (origin != null && !topic.following().discard(new Version(version.timestamp(), origin), peerDigest)) {
                 own.add(version);
             }
         }

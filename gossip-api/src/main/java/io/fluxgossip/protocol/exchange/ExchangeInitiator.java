@@ -467,7 +467,7 @@ public final class ExchangeInitiator {
         }
         List<Entry> missingAtPeer = difference.missingAtPeer();
         if (!missingAtPeer.isEmpty()) {
-            repairs.offer(sync, topic, missingAtPeer);
+            repairs.offer(sync, topic, missingAtPeer, difference.peerDigest());
         }
     }
 }

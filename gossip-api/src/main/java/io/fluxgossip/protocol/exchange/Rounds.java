@@ -193,7 +193,7 @@ public final class Rounds {
         if (!topic.mayRead(sync.peer())) {
             return;
         }
-        if (DigestForms.sendsWholeState(topic)) {
+        if (DigestForms.sendsWholeState(topic) && !context.isObserver()) {
             transferWholeState(sync, topic);
             if (topic.mayPull()) {
                 return; // the stream replaces the request

@@ -18,7 +18,8 @@ import java.util.TreeMap;
  *
  * <p>One member may only be behind. So when a digest lacks writes of another node, all connected holders are compared
  * twice, and the history is cut back only as far as all of them lack it. The first comparison fetches the writes that
- * may have superseded those. Writes that a member's digest covers are removed when a repair finds that it lacks them.
+ * may have superseded those. If some holders are not connected, the others first get 30 s to fetch the writes from
+ * them. Writes that a member's digest covers are removed when a repair finds that it lacks them.
  */
 public final class Following {
 
@@ -26,6 +27,9 @@ public final class Following {
     private static final long DOUBT_MILLIS = 5_000;
 
     private static final int COMPARISONS = 2;
+
+    /** Time for which a write must have been lacked before holders without a connection are left out. */
+    private static final long UNCONNECTED_MILLIS = 30_000;
 
     private final CoreContext context;
     private final OpenTopic topic;
@@ -39,6 +43,9 @@ public final class Following {
     private final Map<NodeId, Integer> comparisons = new HashMap<>();
     private long doubtEndMillis;
 
+    /** The origins that each digest in a row has lacked, with the time of the first of these digests. */
+    private final Map<NodeId, Long> lackedSinceMillis = new HashMap<>();
+
     Following(CoreContext context, OpenTopic topic) {
         this.context = context;
         this.topic = topic;
@@ -50,9 +57,7 @@ public final class Following {
      * @param holders the connected members that have the topic open
      */
     public List<NodeId> onDigest(NodeId member, Digest theirs, List<NodeId> holders) {
-        Digest ahead = topic.replica()
-                .originsAhead(theirs)
-                .where((origin, watermark) -> topic.isOriginAbsent(origin) || holders.contains(origin.life()));
+        Digest ahead = doubtfulOrigins(theirs, holders);
         boolean isNewDoubt = context.nowMillis() >= doubtEndMillis && !ahead.isEmpty();
         if (isNewDoubt) {
             doubtEndMillis = context.nowMillis() + DOUBT_MILLIS;
@@ -78,10 +83,22 @@ public final class Following {
         return isNewDoubt ? holders : count < COMPARISONS ? List.of(member) : List.of();
     }
 
-    /** Removes a write that a member lacks although its digest covers it. Returns false for a write of this node. */
-    public boolean discard(Version version) {
+    /** Returns the watermarks in which a member is behind this node, unless it may still get those writes. */
+    private Digest doubtfulOrigins(Digest theirs, List<NodeId> holders) {
+        Digest ahead = topic.replica()
+                .originsAhead(theirs)
+                .where((origin, watermark) -> topic.isOriginAbsent(origin) || holders.contains(origin.life()));
+        long now = context.nowMillis();
+        long waitMillis = holders.size() < topic.recipients().size() ? UNCONNECTED_MILLIS : 0;
+        lackedSinceMillis.keySet().retainAll(ahead.watermarks().keySet());
+        return ahead.where(
+                (origin, watermark) -> now - lackedSinceMillis.computeIfAbsent(origin, first -> now) >= waitMillis);
+    }
+
+    /** Removes a write that a member lacks, if its digest covers it. Returns false for a write of this node. */
+    public boolean discard(Version version, Digest theirs) {
         boolean isForeign = !version.origin().life().equals(context.self());
-        if (isForeign) {
+        if (isForeign && theirs.covers(version)) {
             report(topic.replica().discard(version).stream().toList());
         }
         return isForeign;
