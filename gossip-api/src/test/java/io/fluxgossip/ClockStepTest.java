@@ -88,4 +88,41 @@ class ClockStepTest {
             assertThat(topics.get(hasOwnerCrashed ? 0 : 1).get("k")).isEqualTo(hasOwnerCrashed ? null : "v");
         }
     }
+
+    @Test
+    void writeThatWasDatedAgainStillWinsAgainstTheOneThatItReplaced() {
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> topics = two.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+            two.setClock("n2", ofSeconds(70));
+            two.advance(ofSeconds(30));
+            topics.get(0).put("k", "first").subscribe();
+            two.advance(ofSeconds(20));
+
+            two.setClock("n2", Duration.ZERO);
+            topics.get(0).put("k", "second").subscribe();
+            two.advance(ofMinutes(2));
+
+            assertThat(topics).extracting(topic -> topic.get("k")).containsOnly("second");
+        }
+    }
+
+    @Test
+    void deleteThatWasDatedAgainIsConfirmedAfterItsTombstoneIsPurged() {
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> topic = two.topics(
+                            TopicSpec.of("t", Codec.utf8(), Codec.utf8()).tombstoneTtl(ofSeconds(20)))
+                    .get(1);
+            two.advance(ofSeconds(30));
+            two.setClock("n2", ofSeconds(70));
+            Version first = topic.remove("k").blockOptional().orElseThrow();
+            two.setClock("n2", Duration.ZERO);
+            two.advance(ofMinutes(2));
+
+            CompletableFuture<Held> held =
+                    topic.whenHeldBy(first, Ack.all(), ofSeconds(5)).toFuture();
+            two.advance(ofSeconds(1));
+
+            assertThat(held).isCompleted();
+        }
+    }
 }

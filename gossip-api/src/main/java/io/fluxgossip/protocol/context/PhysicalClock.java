@@ -48,8 +48,12 @@ public final class PhysicalClock {
     /** A forward step of the own clock whose cause is not known yet; 0 if there is none. */
     private long undecidedStepMillis;
 
-    /** A reading of a peer's clock, which may be wrong by {@code errorMillis} in either direction. */
-    private record PeerClock(long offsetMillis, long errorMillis, long readMillis) {
+    /**
+     * A reading of a peer's clock, which may be wrong by {@code errorMillis} in either direction.
+     *
+     * @param leadMillis how far it was ahead of the own clock
+     */
+    private record PeerClock(long offsetMillis, long leadMillis, long errorMillis, long readMillis) {
 
         /** Returns the offset within the range of error that is nearest to the given one. */
         long nearestTo(long otherOffsetMillis) {
@@ -116,11 +120,16 @@ public final class PhysicalClock {
 
     /** Records that a peer's clock now shows {@code peerMillis}, or up to {@code errorMillis} more or less. */
     void compare(String peer, long peerMillis, long errorMillis, long nowMillis) {
-        PeerClock reading = new PeerClock(peerMillis - nowMillis, errorMillis, nowMillis);
+        PeerClock reading =
+                new PeerClock(peerMillis - nowMillis, peerMillis - ownMillis(nowMillis), errorMillis, nowMillis);
         PeerClock previous = peerClocks.put(peer, reading);
         if (previous != null && undecidedStepMillis > 0) {
             long peerStepMillis = reading.offsetMillis() - previous.offsetMillis();
-            decideStep(peerStepMillis >= undecidedStepMillis - TOLERANCE_MILLIS);
+            // A peer whose clock was set as well neither agrees with this node nor has kept its distance.
+            long driftMillis =
+                    Math.min(Math.abs(reading.leadMillis()), Math.abs(reading.leadMillis() - previous.leadMillis()));
+            decideStep(peerStepMillis >= undecidedStepMillis - TOLERANCE_MILLIS
+                    && driftMillis <= TOLERANCE_MILLIS + errorMillis + previous.errorMillis());
         }
         updateAgreedOffset(nowMillis);
     }

@@ -118,8 +118,12 @@ public final class HeldWrites {
     /** Returns the version that stands for a write: a lower one if {@link Restamping} has moved it, else its own. */
     public Version afterRestamping(Version version) {
         OptionalLong keyHash = keyHashOf(version);
-        HashedWrite last = keyHash.isPresent() ? lastWriteOf(keyHash.getAsLong()) : null;
-        return last != null && last.version().compareTo(version) < 0 ? last.version() : version;
+        if (keyHash.isEmpty()) {
+            return version;
+        }
+        HashedWrite held = lastWriteOf(keyHash.getAsLong());
+        Version last = held == null ? purgedDeleteOf(keyHash.getAsLong()) : held.version();
+        return last != null && last.compareTo(version) < 0 ? last : version;
     }
 
     /**

@@ -70,8 +70,7 @@ final class Restamping {
                 toMove.add(entry);
             }
         }
-        toMove.sort(Comparator.comparingLong((Entry entry) -> entry.timestamp() - marginOf(entry))
-                .thenComparing(Entry::version));
+        toMove.sort(Comparator.comparingLong(this::preferredTimestamp).thenComparing(Entry::version));
         toMove.forEach(this::moveEntry);
         for (History history : List.copyOf(keyIndex.histories().listed().values())) {
             if (history != newHistory) {
@@ -85,37 +84,52 @@ final class Restamping {
         return updates;
     }
 
-    /** A moved value is owned by this node, so the copy that its real owner makes has to win. */
-    private long marginOf(Entry entry) {
-        return entry.isOwned()
-                        && !entry.origin().life().equals(newHistory.origin().life())
-                ? OWNER_MARGIN
-                : 0;
+    private long corrected(long futureTimestamp) {
+        return Math.min(maxTimestamp, futureTimestamp - earlierBy);
+    }
+
+    /**
+     * A write of this node stays later than the one that it has replaced, if that is not moved: peers may still hold
+     * it. A moved value is owned by this node, so the copy that its real owner makes has to win.
+     */
+    private long preferredTimestamp(Entry entry) {
+        if (entry.timestamp() <= maxTimestamp) {
+            return entry.timestamp();
+        }
+        long corrected = corrected(entry.timestamp());
+        if (isForeign(entry)) {
+            return entry.isOwned() ? corrected - OWNER_MARGIN : corrected;
+        }
+        long afterReplaced = (entry.writtenMillis() - entry.seenMillis() + 1) << Version.COUNTER_BITS;
+        boolean isReplacedKept = entry.seenMillis() != Entry.NONE_SEEN && afterReplaced <= maxTimestamp;
+        return isReplacedKept ? Math.max(corrected, afterReplaced) : corrected;
+    }
+
+    private boolean isForeign(Entry entry) {
+        return !entry.origin().life().equals(newHistory.origin().life());
     }
 
     private void moveEntry(Entry old) {
-        if (marginOf(old) != 0 && !keyIndex.histories().members().isPresent(old.origin())) {
+        if (old.isOwned() && isForeign(old) && !keyIndex.histories().members().isPresent(old.origin())) {
             // The value is hidden, and moving it would show it for as long as this node runs.
             keyIndex.remove(old);
             updates.add(Update.dropped(old));
             return;
         }
         Lease lease = old.lease();
-        long timestamp = assignTimestamp(old.timestamp(), marginOf(old));
+        long timestamp = assignTimestamp(old.timestamp(), preferredTimestamp(old));
         Entry moved = new Entry(old.key(), old.value(), timestamp, newHistory.origin(), lease, old.seenMillis());
         updates.add(keyIndex.put(moved, newHistory));
     }
 
     private void moveDormant(DormantTombstone old) {
-        keyIndex.moveDormant(old, assignTimestamp(old.timestamp(), 0), newHistory);
+        keyIndex.moveDormant(old, assignTimestamp(old.timestamp(), corrected(old.timestamp())), newHistory);
     }
 
     /** Returns the new timestamp of a write. It is always higher than the previous one, as a history requires. */
-    private long assignTimestamp(long oldTimestamp, long margin) {
-        boolean isInFuture = oldTimestamp > maxTimestamp;
-        long preferred = isInFuture ? Math.min(maxTimestamp, oldTimestamp - earlierBy) - margin : oldTimestamp;
+    private long assignTimestamp(long oldTimestamp, long preferred) {
         lastAssigned = Math.max(lastAssigned + 1, preferred);
-        if (isInFuture) {
+        if (oldTimestamp > maxTimestamp) {
             lowestCorrected = Math.min(lowestCorrected, lastAssigned);
         }
         return lastAssigned;

@@ -65,6 +65,22 @@ class PhysicalClockTest {
     }
 
     @Test
+    void forwardStepIsNoSleepIfThePeerHasCorrectedItsOwnClockMeanwhile() {
+        clock.compare("a", NOW - HOUR, 0, NOW);
+        clock.set(NOW + 1, NOW + 5_000);
+        clock.compare("a", NOW + 1, 0, NOW + 1);
+        assertThat(clock.takeSlept()).isZero();
+    }
+
+    @Test
+    void forwardStepIsASleepIfAWrongPeerClockHasKeptItsDistance() {
+        clock.compare("a", NOW - HOUR, 0, NOW);
+        clock.set(NOW, NOW + 5_000);
+        clock.compare("a", NOW - HOUR + 5_000, 0, NOW);
+        assertThat(clock.takeSlept()).isEqualTo(5_000);
+    }
+
+    @Test
     void forwardStepIsAGlitchIfPeerClocksDidNotAdvance() {
         clock.compare("a", NOW, 0, NOW);
         clock.set(NOW + 1, NOW + HOUR);
