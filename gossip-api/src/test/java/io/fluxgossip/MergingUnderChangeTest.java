@@ -10,6 +10,7 @@ import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,33 @@ class MergingUnderChangeTest {
             cluster.advance(ofMinutes(1));
 
             assertThat(notes.get(2).snapshot()).isEqualTo(notes.get(0).snapshot());
+        }
+    }
+
+    @Test
+    void removalOfADepartedWriterIsDeletedAfterOneWaitHoweverManyWritersItNames() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(5, 1, MergingUnderChangeTest::forgetsSoon)) {
+            List<SiblingsTopic<String, String>> notes = cluster.topics(NOTES);
+            notes.subList(0, 3).forEach(topic -> topic.put("k", "v").block(LIMIT));
+            cluster.advance(LIMIT);
+            notes.get(3).remove("k").block(LIMIT);
+            cluster.nodes().subList(0, 4).forEach(node -> node.leave().subscribe());
+            cluster.advance(LIMIT);
+            assertThat(bytesOf(cluster)).isPositive();
+
+            cluster.advance(ofMinutes(15));
+
+            assertThat(bytesOf(cluster)).isZero();
+        }
+    }
+
+    /** Returns the size of the only topic of the only member. */
+    private static long bytesOf(SimulatedCluster cluster) {
+        try (GossipNode observer = cluster.add("o" + cluster.time().toSeconds(), NodeSpec::observer)) {
+            CompletableFuture<MemberTopics> report =
+                    observer.topicsOfMembers().single().toFuture();
+            cluster.runUntil(report::isDone);
+            return report.join().topics().get(0).bytes();
         }
     }
 }

@@ -67,8 +67,9 @@ final class RegisterCells implements Cells {
             return new RegisterCell(entry, dot, context, hasValue ? in.readRemaining() : null);
         }
 
+        /** Tests every writer, so that the waiting times for them run together. */
         boolean allContextWritersMatch(LongPredicate condition) {
-            return context.stream().mapToLong(Dot::writer).allMatch(condition);
+            return context.stream().mapToLong(Dot::writer).filter(condition).count() == context.size();
         }
     }
 

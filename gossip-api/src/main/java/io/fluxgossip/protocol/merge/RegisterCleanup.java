@@ -115,7 +115,8 @@ final class RegisterCleanup implements CellCleanup {
             candidates.remove(cell.key());
             RegisterCells register = store.registerOf(candidate.slot);
             boolean isDeletable = register.deletableCells(this::isSettled).contains(cell);
-            if (isDeletable && isResponsibleFor(Slot.writerOf(cell.key()))) {
+            // Both are evaluated, since the absence of a writer is counted from the first question about it.
+            if (isResponsibleFor(Slot.writerOf(cell.key())) && isDeletable) {
                 writes.add(new PendingWrite(cell.key(), null));
             } else if (register.deletableCells(writer -> true).contains(cell)) {
                 restartWaiting(candidate.slot, cell);
