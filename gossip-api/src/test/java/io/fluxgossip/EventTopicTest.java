@@ -199,4 +199,26 @@ class EventTopicTest {
     void eventsThatAreDroppedBehindReceivedOnesAreCountedBeforeTheTopicIsReady() {
         assertThatCode(() -> new EventStorm().accept(7541056927096L)).doesNotThrowAnyException();
     }
+
+    @Test
+    void receivedEventsAreNotCountedAsMissedWhenTheirSenderReturnsAfterADay() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<EventTopic<String>> orders = cluster.topics(ORDERS);
+            List<String> received = collect(orders.get(1));
+            cluster.advance(Duration.ofSeconds(2));
+            orders.get(0).publish("a").subscribe();
+            cluster.advance(Duration.ofSeconds(2));
+            cluster.partition("n1");
+            cluster.advance(Duration.ofMinutes(2));
+            List.of("n1", "n2").forEach(name -> cluster.pause(name, Duration.ofHours(25)));
+            cluster.advance(Duration.ofHours(25).plusMinutes(2));
+
+            cluster.heal();
+            cluster.advance(Duration.ofMinutes(2));
+            orders.get(0).publish("b").subscribe();
+            cluster.advance(Duration.ofSeconds(2));
+
+            assertThat(received).containsExactly("n1 1 a", "n1 2 b");
+        }
+    }
 }

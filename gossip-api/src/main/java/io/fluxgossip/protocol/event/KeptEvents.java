@@ -254,14 +254,14 @@ public final class KeptEvents {
         long nextPurgeInMillis = Long.MAX_VALUE;
         for (Sender sender : senders.all()) {
             Entry newest = sender.newest();
-            if (newest != null && newest.isTombstone()) {
+            if (newest != null && newest.isTombstone() && !senders.isPurged(sender)) {
                 NodeId node = sender.id().life();
                 long remainingMillis = peers.isPresent(node)
                         ? SENDER_RETENTION_MILLIS
                         : peers.absences().millisUntilAbsentFor(node, SENDER_RETENTION_MILLIS, context.nowMillis());
                 if (remainingMillis == 0) {
                     replica.remove(newest);
-                    senders.forget(sender);
+                    senders.onPurged(sender, /* mayReturn= */ !peers.hasEnded(node));
                 } else {
                     nextPurgeInMillis = Math.min(nextPurgeInMillis, remainingMillis);
                 }

@@ -48,6 +48,8 @@ public final class Senders {
     /** Added to the age of the events that are requested first, for the time that request and answer take. */
     private static final long AWAITED_MARGIN_MILLIS = 1_000;
 
+    private static final int MAX_PURGED = 256;
+
     private final CoreContext context;
     private final Replica replica;
     private final Arrivals arrivals = new Arrivals();
@@ -56,6 +58,9 @@ public final class Senders {
     private final Map<Bytes, Sender> byPrefix = new ConcurrentSkipListMap<>();
 
     private final Set<Sender> withWaitingEvents = new LinkedHashSet<>();
+
+    /** The senders of which the replica holds nothing, the one that was purged first in front. */
+    private final Set<Sender> purged = new LinkedHashSet<>();
 
     /** The result of the last {@link #findSender}, cached because events of one sender often follow each other. */
     private @Nullable Sender lastFound;
@@ -163,6 +168,7 @@ public final class Senders {
         Entry previousNewest = sender.newest();
         if (number >= sender.newestNumber()) {
             sender.setNewest(event);
+            purged.remove(sender);
             if (previousNewest != null
                     && previousNewest.isTombstone()
                     && !previousNewest.key().equals(event.key())) {
@@ -380,8 +386,26 @@ public final class Senders {
         }
     }
 
-    /** Removes a departed sender, and marks it so that subscribers drop their positions for it. */
-    void forget(Sender sender) {
+    /**
+     * Forgets a departed sender whose last tombstone was purged. The latest ones that may only be cut off are kept,
+     * since subscribers would count all of their earlier events as missed if they returned.
+     */
+    void onPurged(Sender sender, boolean mayReturn) {
+        purged.add(sender);
+        if (!mayReturn) {
+            forget(sender);
+        } else if (purged.size() > MAX_PURGED) {
+            forget(purged.iterator().next());
+        }
+    }
+
+    boolean isPurged(Sender sender) {
+        return purged.contains(sender);
+    }
+
+    /** Removes a sender, and marks it so that subscribers drop their positions for it. */
+    private void forget(Sender sender) {
+        purged.remove(sender);
         sender.markForgotten();
         byPrefix.remove(sender.prefix());
         withWaitingEvents.remove(sender);
