@@ -10,11 +10,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /**
  * Checks that a topic becomes ready soon after, but not before, the node holds the state that existed when it joined.
@@ -100,6 +102,31 @@ class ReadyTest {
             node.dispose();
             cluster.advance(Duration.ofSeconds(1));
             assertThat(failure.get()).isInstanceOf(NodeClosedException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 20})
+    void newNodesThatAreCutOffTogetherDuringTheirDownloadAreNotReady(int members) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(members, 1)) {
+            Topic<String, String> writing = cluster.topics(SPEC).get(0);
+            for (int i = 0; i < 300; i++) {
+                writing.put("k" + i, "v".repeat(2_000)).block();
+            }
+            cluster.runUntilConverged();
+            cluster.latency(Duration.ofMillis(50));
+            Topic<String, String> topic = cluster.add("x").topic(SPEC);
+            cluster.add("y").topic(SPEC);
+            CompletableFuture<Integer> keysWhenReady =
+                    topic.ready().then(Mono.fromSupplier(topic::size)).toFuture();
+            cluster.runUntil(() -> topic.size() > 0);
+
+            cluster.partition("x", "y");
+            cluster.advance(Duration.ofSeconds(3));
+            cluster.heal();
+            cluster.advance(Duration.ofSeconds(15));
+
+            assertThat(keysWhenReady).isCompletedWithValue(300);
         }
     }
 }

@@ -200,6 +200,15 @@ final class CatchUp implements PeerState.Listener {
         return peer != null && peer.phase == Phase.DONE;
     }
 
+    /** Returns when a present peer was last asked whose digest is still not covered; empty if there is none. */
+    OptionalLong lastSeenBehindMillis() {
+        return peers.entrySet().stream()
+                .filter(peer -> peer.getValue().phase == Phase.BEHIND
+                        && roster.present().contains(peer.getKey()))
+                .mapToLong(peer -> Objects.requireNonNull(peer.getValue().state).askedMillis())
+                .max();
+    }
+
     /** Returns the peers that hold more than the limits of this node allow. */
     List<NodeId> tooLarge() {
         return peers.entrySet().stream()

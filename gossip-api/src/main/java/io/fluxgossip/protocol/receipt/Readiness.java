@@ -22,6 +22,9 @@ final class Readiness implements Wait.Machine {
     /** Time to wait for members that are alive and not connected, since their connection may have broken. */
     private static final long RECONNECT_MILLIS = 10_000;
 
+    /** Time to wait for a present member whose connection has broken before this node had all of its writes. */
+    private static final long INTERRUPTED_MILLIS = 30_000;
+
     private final Wait wait;
     private final Roster roster;
     private final Replica replica;
@@ -68,7 +71,11 @@ final class Readiness implements Wait.Machine {
                                 id -> roster.hasFailed(id) || roster.present().contains(id))
                 && (roster.present().isEmpty()
                         ? roster.isFirst()
-                        : hasCaughtUp && !connected.isEmpty() && wait.isDue(joinedMillis + millisForUnconnected()));
+                        : hasCaughtUp
+                                && !connected.isEmpty()
+                                && wait.isDue(joinedMillis + millisForUnconnected())
+                                && catchUp.lastSeenBehindMillis().stream()
+                                        .allMatch(seen -> wait.isDue(seen + INTERRUPTED_MILLIS)));
         if (isReady) {
             return WaitStatus.MET;
         }
