@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -251,6 +253,16 @@ public final class Engine implements Transport.Host {
     void checkConsistency() {
         loop.submit(() -> core.topics().forEach(topic -> core.replica(topic).checkConsistency()));
         loop.rethrowFailedAssertion();
+    }
+
+    /** In virtual time the loop is idle, so the result is complete on return. */
+    Set<NodeId> hiddenOwners() {
+        Set<NodeId> owners = ConcurrentHashMap.newKeySet();
+        loop.submit(() -> core.topics().stream()
+                .flatMap(topic -> core.replica(topic).tombstonesAndExpiring().stream())
+                .filter(entry -> !entry.isTombstone() && !entry.isShown())
+                .forEach(entry -> owners.add(entry.origin().life())));
+        return owners;
     }
 
     /**

@@ -146,6 +146,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public Set<NodeId> hiddenOwners() {
+        return engine.hiddenOwners();
+    }
+
+    @Override
     public void checkConsistency() {
         engine.checkConsistency();
     }

@@ -1,7 +1,9 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.NodeId;
 import java.util.List;
+import java.util.Set;
 
 /** The access of a simulated cluster to the topics of a node. Not for applications. */
 public interface SharedTopics {
@@ -10,6 +12,9 @@ public interface SharedTopics {
 
     /** Opens a topic unless it is open. If the next caller opens it with another spec, it is closed and replaced. */
     void openReplaceably(TopicSpec<?, ?> spec);
+
+    /** Returns the owners whose values this node hides, because it does not consider them up. */
+    Set<NodeId> hiddenOwners();
 
     /**
      * Checks the consistency of all replicas, and that no assertion has failed within the loop.

@@ -13,6 +13,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Fingerprint;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.SharedTopics;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.Network;
@@ -503,13 +504,31 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     /**
-     * Advances time until all nodes that are up hold the same entries of each topic that is open on them.
+     * Advances time until all nodes that are up hold the same entries of each topic that is open on them. After
+     * a partition it also waits, for up to two minutes, until they show the owned values of the nodes that they reach.
      *
      * @return how long that took
      * @throws IllegalStateException if they do not within ten minutes. The message names nodes that differ
      */
     public Duration runUntilConverged() {
-        return runUntil(() -> difference() == null, MAX_RUN, "");
+        Duration end = time().plus(MAX_JOIN_TIME);
+        return runUntil(() -> difference() == null && (time().compareTo(end) > 0 || !isOwnerReturning()), MAX_RUN, "");
+    }
+
+    /** Returns whether a node hides the values of another one, although both run and reach each other. */
+    private boolean isOwnerReturning() {
+        List<GossipNode> awake = running().stream()
+                .filter(run -> run.pause().isOverAt(time.micros()))
+                .map(NodeRun::node)
+                .toList();
+        List<NodeId> ids = awake.stream().map(GossipNode::id).toList();
+        return awake.stream()
+                .anyMatch(node -> ((SharedTopics) node)
+                        .hiddenOwners().stream()
+                                .filter(ids::contains)
+                                .anyMatch(owner ->
+                                        network.route(owner.name(), node.id().name()) == Route.OPEN
+                                                && network.route(node.id().name(), owner.name()) == Route.OPEN));
     }
 
     private Duration runUntil(BooleanSupplier condition, Duration atMost, String otherwise) {

@@ -89,6 +89,10 @@ final class VirtualTime {
         private volatile long untilMicros;
         private volatile long aheadMicros;
 
+        boolean isOverAt(long micros) {
+            return untilMicros <= micros;
+        }
+
         void clockAhead(long byMicros) {
             aheadMicros = byMicros;
         }

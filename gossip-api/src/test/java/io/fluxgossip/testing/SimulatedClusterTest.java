@@ -163,4 +163,21 @@ class SimulatedClusterTest {
             assertThat(flags.get("k")).isEqualTo("v");
         }
     }
+
+    @Test
+    void convergenceIncludesTheOwnedValuesOfANodeThatHasReturned() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<Topic<String, String>> flags = cluster.topics(FLAGS);
+            flags.get(0).put("k", "v", Put.owned()).block();
+            cluster.runUntilConverged();
+            cluster.partition("n1");
+            cluster.advance(Duration.ofMinutes(1));
+            assertThat(cluster.runUntilConverged()).isZero();
+
+            cluster.heal();
+            cluster.runUntilConverged();
+
+            assertThat(flags).allMatch(topic -> topic.containsKey("k"));
+        }
+    }
 }
