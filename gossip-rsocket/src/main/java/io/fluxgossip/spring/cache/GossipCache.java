@@ -1,5 +1,8 @@
 package io.fluxgossip.spring.cache;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +20,9 @@ import org.springframework.cache.Cache;
  * put finds the miss that it belongs to, and a miss without a put disturbs no later call.
  */
 final class GossipCache implements Cache {
+
+    /** The cache and key of each load that this thread is running. */
+    private static final ThreadLocal<Set<List<Object>>> LOADING = ThreadLocal.withInitial(HashSet::new);
 
     private final Cache local;
     private final boolean isAsync;
@@ -138,11 +144,17 @@ final class GossipCache implements Cache {
         });
         if (isOurs.get()) {
             try {
+                LOADING.get().add(List.of(this, key));
                 loaded.complete(load.call());
             } catch (Throwable failure) {
                 loaded.completeExceptionally(failure);
                 throw new ValueRetrievalException(key, load, failure);
+            } finally {
+                LOADING.get().remove(List.of(this, key));
             }
+        } else if (!value.isDone() && LOADING.get().contains(List.of(this, key))) {
+            throw new IllegalStateException("a load of cache '" + getName()
+                    + "' reads its own key with sync = true, and would wait for itself");
         }
         try {
             return value.join();

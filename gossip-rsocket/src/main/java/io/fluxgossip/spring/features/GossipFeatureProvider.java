@@ -193,20 +193,26 @@ public final class GossipFeatureProvider extends EventProvider {
 
     @Override
     public ProviderEvaluation<Integer> getIntegerEvaluation(String flag, Integer otherwise, EvaluationContext context) {
-        return evaluation(flag, otherwise, as(Integer.class));
+        return evaluation(
+                flag,
+                otherwise,
+                value -> wholeNumber(value)
+                        .filter(number -> number == number.intValue())
+                        .map(Long::intValue));
     }
 
     /** OpenFeature's own method reads a double, and so refuses numbers beyond 2^53. */
     @Override
     public ProviderEvaluation<Long> getLongEvaluation(String flag, Long otherwise, EvaluationContext context) {
-        return evaluation(
-                flag,
-                otherwise,
-                value -> as(Number.class)
-                        .apply(value)
-                        .filter(number ->
-                                !(number instanceof BigInteger) && number.doubleValue() == (double) number.longValue())
-                        .map(Number::longValue));
+        return evaluation(flag, otherwise, GossipFeatureProvider::wholeNumber);
+    }
+
+    private static Optional<Long> wholeNumber(Object value) {
+        return as(Number.class)
+                .apply(value)
+                .filter(number ->
+                        !(number instanceof BigInteger) && number.doubleValue() == (double) number.longValue())
+                .map(Number::longValue);
     }
 
     @Override

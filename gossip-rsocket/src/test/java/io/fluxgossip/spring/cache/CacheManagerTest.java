@@ -1,6 +1,7 @@
 package io.fluxgossip.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.fluxgossip.Codec;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.boot.cache.metrics.CacheMetricsRegistrar;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -240,5 +242,22 @@ class CacheManagerTest {
         Applications.autoConfigured()
                 .withPropertyValues("fluxgossip.caches=true")
                 .run(context -> assertThat(context).hasSingleBean(GossipCacheManager.class));
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void loadThatReadsItsOwnKeyFailsAndLeavesTheKeyUsable() {
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.caches=true")
+                .run(context -> {
+                    Cache cache = Objects.requireNonNull(
+                            context.getBean(GossipCacheManager.class).getCache("prices"));
+
+                    assertThatThrownBy(() -> cache.get("k", () -> cache.get("k", () -> "inner")))
+                            .rootCause()
+                            .hasMessageContaining("would wait for itself");
+                    assertThat(cache.get("k", () -> cache.get("other", () -> "v")))
+                            .isEqualTo("v");
+                });
     }
 }

@@ -58,6 +58,11 @@ class FeatureProviderTest {
                     flags.put("shop", Map.of("name", "north")).block(Applications.LIMIT);
 
                     assertThat(client.getIntegerValue("limit", 0)).isEqualTo(5);
+                    flags.putAll(Map.of("whole", 2.0, "half", 2.5, "large", 1L << 40))
+                            .block(Applications.LIMIT);
+                    assertThat(List.of("whole", "half", "large"))
+                            .map(flag -> client.getIntegerValue(flag, 0))
+                            .containsExactly(2, 0, 0);
                     assertThat(client.getDoubleValue("limit", 0.0)).isEqualTo(5);
                     assertThat(client.getObjectValue("shop", new Value())
                                     .asStructure()
