@@ -5,9 +5,11 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.examples.cli.DumpLines.Imported;
 import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -66,9 +68,9 @@ final class ImportCommand extends TopicCommand {
                         Flux.fromIterable(current.subList(from, to))
                                 .concatMap(line -> topic.put(line.key(), line.value(), lifetimeOf(line))));
             } catch (CommandFailedException failure) {
-                throw new CommandFailedException(
-                        from + " of " + current.size() + " values are imported, and some of the next " + (to - from)
-                                + " may be: " + failure.getMessage());
+                throw new CommandFailedException(from + " of " + current.size()
+                        + " values are imported, and some of the next " + (to - from) + " may be ("
+                        + describeLargest(current.subList(from, to)) + "): " + failure.getMessage());
             }
             if (to < current.size()) {
                 observed.warn(to + " of " + current.size() + " values are imported");
@@ -80,6 +82,14 @@ final class ImportCommand extends TopicCommand {
                 .put("skipped", lines.size() - current.size());
         out.line(result.put("result", current.size() + " values are imported"), "result");
         return 0;
+    }
+
+    /** A member reports a value beyond its {@code maxEntryBytes} like a full topic, and does not name the key. */
+    private static String describeLargest(List<Imported> batch) {
+        Imported largest = Collections.max(
+                batch, Comparator.comparingInt(line -> line.value().size()));
+        return "the largest, '" + Names.onOneLine(largest.key().toString()) + "', has "
+                + largest.value().size() + " bytes";
     }
 
     private static Put lifetimeOf(Imported line) {

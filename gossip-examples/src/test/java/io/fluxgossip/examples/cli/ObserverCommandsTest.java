@@ -273,7 +273,10 @@ class ObserverCommandsTest {
         String lines = "{'key':'a','value':'%s'}\n{'key':'b','value':'1'}".formatted("x".repeat(200));
         Path file = Files.writeString(folder.resolve("backup"), lines.replace('\'', '"'));
 
-        assertFails(run("import small " + file + " --timeout 3s"), 1, "some of the next 2 may be");
+        assertFails(
+                run("import small " + file + " --timeout 3s"),
+                1,
+                "some of the next 2 may be (the largest, 'a', has 200 bytes)");
     }
 
     @Test
