@@ -228,8 +228,7 @@ public final class GossipCore {
      */
     public Written write(long now, String topic, PendingWrite pending) {
         context.begin(now);
-        List<Update> update = new ArrayList<>(1);
-        parts.writes.write(topics.get(topic), List.of(pending), update);
+        List<Update> update = parts.writes.write(topics.get(topic), pending);
         context.add(new Effect.Changed(topic, update));
         return new Written(Objects.requireNonNull(update.get(0).entry()), end.finish());
     }

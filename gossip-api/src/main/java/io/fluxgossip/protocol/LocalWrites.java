@@ -33,15 +33,30 @@ final class LocalWrites {
         long before = topic.replica().watermark(topic.writer());
         try {
             for (int i = 0; i < pending.size(); i++) {
-                PendingWrite write = pending.get(i);
-                topic.room().checkWrite(write);
-                updates.add(topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis()));
+                updates.add(store(topic, pending.get(i)));
             }
         } finally {
             if (!updates.isEmpty()) {
-                pushScheduler.onLocalWrite(topic, before, updates.size());
-                topic.onUpdates(updates);
+                publish(topic, before, updates);
             }
         }
+    }
+
+    /** Applies one write, without the lists that a batch needs, and returns its only update. */
+    List<Update> write(OpenTopic topic, PendingWrite pending) {
+        long before = topic.replica().watermark(topic.writer());
+        List<Update> update = List.of(store(topic, pending));
+        publish(topic, before, update);
+        return update;
+    }
+
+    private Update store(OpenTopic topic, PendingWrite write) {
+        topic.room().checkWrite(write);
+        return topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
+    }
+
+    private void publish(OpenTopic topic, long oldWatermark, List<Update> updates) {
+        pushScheduler.onLocalWrite(topic, oldWatermark, updates.size());
+        topic.onUpdates(updates);
     }
 }

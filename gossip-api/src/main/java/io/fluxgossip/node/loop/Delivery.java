@@ -371,13 +371,6 @@ public final class Delivery implements Scheduler {
             }
         }
 
-        /** Runs the task on this thread, unless it is requested or running already. */
-        public void runIfIdle() {
-            if (requests.compareAndSet(0, 1)) {
-                run();
-            }
-        }
-
         private void start() {
             if (place == Place.INLINE && loop.isRunByCurrentThread()) {
                 loop.run(runner);

@@ -28,7 +28,8 @@ import reactor.util.Loggers;
  * Serializes all access to the protocol core of a node, and provides the node's clock, timers and schedulers.
  *
  * <p>Invariant: one task runs "within the loop" at a time, in the order of submission. The loop has no thread of
- * its own: see {@link SerialLoop}. Code of the application never runs within it, but on {@link #delivery()}.
+ * its own: see {@link SerialLoop}. Code of the application runs on {@link #delivery()}; only inline subscribers run
+ * within the loop.
  *
  * <p>Work enters the loop in two ways. <i>Tasks and inputs</i> have no result, and all but those of {@link #run}
  * are skipped once the node is closed. <i>Calls</i> return a {@link Mono} of their result, and fail with a

@@ -152,7 +152,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     }
 
     private long subtractDemand(long emitted) {
-        return requested.updateAndGet(demand -> demand == Long.MAX_VALUE ? demand : demand - emitted);
+        return requested.accumulateAndGet(emitted, (demand, used) -> demand == Long.MAX_VALUE ? demand : demand - used);
     }
 
     private void completeIfNothingIsLeft() {

@@ -59,12 +59,22 @@ final class SendCursors {
 
     /** Records new writes of an origin, whose history ended at {@code before}. */
     void extended(NodeId origin, long before, int changes) {
-        cursors.computeIfAbsent(origin, unknown -> new Cursor(before)).changes += changes;
+        cursorOf(origin, before).changes += changes;
+    }
+
+    /** Avoids {@code computeIfAbsent}, whose lambda would be allocated for each write and peer. */
+    private Cursor cursorOf(NodeId origin, long initially) {
+        Cursor cursor = cursors.get(origin);
+        if (cursor == null) {
+            cursor = new Cursor(initially);
+            cursors.put(origin, cursor);
+        }
+        return cursor;
     }
 
     /** Moves a cursor back, since the peer holds less than was assumed. */
     void lower(NodeId origin, long to) {
-        Cursor cursor = cursors.computeIfAbsent(origin, unknown -> new Cursor(to));
+        Cursor cursor = cursorOf(origin, to);
         cursor.at = Math.min(cursor.at, to);
     }
 
