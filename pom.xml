@@ -84,8 +84,8 @@
       forks Maven looks for the tests itself, so .mvn/jvm.config keeps BlockHound out of its JVM. -->
     <test.forks>1</test.forks>
     <forkCount>${test.forks}</forkCount>
-    <!-- In a run of a minute, the optimizing compiler and G1 take more time than they save. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m</test.jvm>
+    <!-- In a run of a few minutes, the optimizing compiler and G1 take more time than they save. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn256m</test.jvm>
     <!-- gossip-rsocket, whose tests check for leaked buffers, tracks all of them. -->
     <test.leaks>simple</test.leaks>
     <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
@@ -642,6 +642,19 @@
         <gossip.tier>all</gossip.tier>
         <excludedGroups/>
         <forkCount>1</forkCount>
+      </properties>
+    </profile>
+
+    <!-- The tests of the thorough run last long enough for the optimizing compiler. -->
+    <profile>
+      <id>thorough</id>
+      <activation>
+        <property>
+          <name>gossip.thorough</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
         <test.jvm/>
       </properties>
     </profile>
