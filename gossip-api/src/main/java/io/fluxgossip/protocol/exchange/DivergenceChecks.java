@@ -50,7 +50,7 @@ final class DivergenceChecks {
         private @Nullable IncomingStateSketch sketch;
 
         /** The peer's digest when the last sketch was requested. */
-        Digest sketchedDigest = Digest.EMPTY;
+        private Digest sketchedDigest = Digest.EMPTY;
 
         /** Requests for single writes, which wait until no other exchange with the peer is in progress. */
         private final Deque<DigestRequest.Writes> requests = new ArrayDeque<>();
@@ -82,8 +82,17 @@ final class DivergenceChecks {
             return sketch == null || sketch.isDecoded() ? null : sketch;
         }
 
-        void setSketch(@Nullable IncomingStateSketch sketch) {
-            this.sketch = sketch;
+        void beginSketch(IncomingStateSketch requested, Digest peerDigest) {
+            sketch = requested;
+            sketchedDigest = peerDigest;
+        }
+
+        Digest sketchedDigest() {
+            return sketchedDigest;
+        }
+
+        void endSketch() {
+            sketch = null;
         }
 
         /** Queues as many requests as it takes to request the {@code wanted} writes and to offer the others. */

@@ -99,8 +99,7 @@ public final class DivergenceRepairs {
         SketchKey key = SketchOffers.randomKey(context);
         long upTo = Math.min(topic.replica().expectedPeerState().sharedUpTo(peerDigest), context.maxTimestamp());
         IncomingStateSketch sketch = new IncomingStateSketch(topic.name(), key, upTo, topic.replica());
-        check.setSketch(sketch);
-        check.sketchedDigest = peerDigest;
+        check.beginSketch(sketch, peerDigest);
         context.add(new Effect.Stream(sync.peer(), sketch.request()));
     }
 
@@ -118,10 +117,10 @@ public final class DivergenceRepairs {
                     topic.name(),
                     key,
                     sketch.versionsOnlyOnPeer(),
-                    toOffer(topic, key, sketch.versionsOnlyLocal(), check.sketchedDigest));
-            check.setSketch(null);
+                    toOffer(topic, key, sketch.versionsOnlyLocal(), check.sketchedDigest()));
+            check.endSketch();
         } else if (!expectsMore || sketch.isHopeless()) {
-            check.setSketch(null);
+            check.endSketch();
             sync.streamState(topic, Digest.EMPTY);
         }
     }

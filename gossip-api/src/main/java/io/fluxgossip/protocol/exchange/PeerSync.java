@@ -507,7 +507,7 @@ public final class PeerSync implements Conversation {
         if (request instanceof Message.StateRequest) {
             abortStateStream(topic);
         } else if (request instanceof Message.StateSketchRequest) {
-            divergences().of(topic).setSketch(null);
+            divergences().of(topic).endSketch();
         } else {
             IncomingDigestSketch sketch = Objects.requireNonNull(streams().sketch(topic));
             endSketch(topic, List.of(sketch.fallbackRequest()));

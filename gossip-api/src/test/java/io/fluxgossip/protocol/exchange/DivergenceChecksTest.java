@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.exchange.DivergenceChecks.Check;
@@ -111,15 +112,15 @@ class DivergenceChecksTest {
     void sketchIsWantedUntilComparisonEndsOrIsDecoded() {
         IncomingStateSketch sketch = sketch();
         assertThat(checks.isWanted(sketch.request())).as("not begun").isFalse();
-        check.setSketch(sketch);
+        check.beginSketch(sketch, Digest.EMPTY);
         assertThat(checks.isWanted(sketch.request())).isTrue();
         assertThat(checks.isWanted(new Message.StateSketchRequest("t", KEY, 6)))
                 .as("another one")
                 .isFalse();
-        check.setSketch(null);
+        check.endSketch();
         assertThat(checks.isWanted(sketch.request())).isFalse();
 
-        check.setSketch(sketch);
+        check.beginSketch(sketch, Digest.EMPTY);
         sketch.add(new Message.StateSymbols("t", 0, List.of(CodedSymbol.ZERO), false));
         assertThat(checks.isWanted(sketch.request())).as("nothing differs").isFalse();
     }
