@@ -57,7 +57,7 @@ public final class Membership {
         health = new LocalHealth(context);
         MemberUpdates updates = new MemberUpdates(context, table);
         local = new LocalMember(updates);
-        roster = new Roster(table, local, peers);
+        roster = new Roster(table, local, peers, selection);
         heartbeats = new HeartbeatDetector(context, detection.interval().toMillis());
         changes = new MemberChanges(context, table, updates, heartbeats);
         suspicions = new Suspicions(context, table, changes);

@@ -11,12 +11,14 @@ public final class Roster {
     private final MemberTable table;
     private final LocalMember local;
     private final Peers peers;
+    private final PeerSelection selection;
 
     // A node without seeds begins as the first one, and so does a simulation without membership.
     private boolean isFirst = true;
     private boolean hasKnownAll = true;
 
-    Roster(MemberTable table, LocalMember local, Peers peers) {
+    Roster(MemberTable table, LocalMember local, Peers peers, PeerSelection selection) {
+        this.selection = selection;
         this.table = table;
         this.local = local;
         this.peers = peers.withoutObservers();
@@ -86,6 +88,11 @@ public final class Roster {
         long last = absent().mapToLong(MemberTable.Row::sinceMillis).max().orElse(0);
         return absent().anyMatch(row ->
                 row.sinceMillis() == last && hasFailed(row.memberState().member()));
+    }
+
+    /** Returns the members that keep a connection to a member; none unless the cluster is large. */
+    public List<NodeId> neighboursOf(NodeId member) {
+        return selection.neighboursOf(member);
     }
 
     public boolean isAlive(NodeId member) {

@@ -55,6 +55,10 @@ final class ReceiptRouter {
     /** The requests that this node has forwarded as a relay, by the new number that it gave them. */
     private final Map<Long, ForwardedRequest> forwarded = new RecentMap<>(MAX_REMEMBERED);
 
+    /** The neighbours of possible relays, as of {@link #neighboursRevision} of the members. */
+    private final Map<NodeId, Set<NodeId>> neighbours = new HashMap<>();
+
+    private int neighboursRevision;
     private long lastNumber;
 
     private record ForwardedRequest(NodeId requester, long originalNumber, NodeId target) {}
@@ -149,7 +153,8 @@ final class ReceiptRouter {
     }
 
     /**
-     * Returns the peers that can be relays for a member, the preferred one first. All nodes rank them in the same order
+     * Returns the peers that can be relays for a member, the preferred one first: a neighbour of the member, which
+     * keeps a connection to it anyway. All nodes rank the others in the same order
      * (rendezvous hashing), so that few relays need a connection to the member. A relay must have the right to write,
      * since the member would otherwise answer that its missing writes are forbidden.
      */
@@ -162,10 +167,19 @@ final class ReceiptRouter {
                     && parts.roster.isAlive(peer)
                     && parts.nodes.capabilitiesOf(peer).relays();
             if (canRelay && topic.mayWrite(peer)) {
-                ranked.put(Hashing.hash(memberHash, Hashing.hash(peer)), peer);
+                long rank = Hashing.hash(memberHash, Hashing.hash(peer)) >>> 1;
+                ranked.put(neighboursOf(peer).contains(member) ? -rank : rank, peer);
             }
         }
         return List.copyOf(ranked.values());
+    }
+
+    private Set<NodeId> neighboursOf(NodeId peer) {
+        if (neighboursRevision != parts.roster.revision()) {
+            neighboursRevision = parts.roster.revision();
+            neighbours.clear();
+        }
+        return neighbours.computeIfAbsent(peer, unknown -> Set.copyOf(parts.roster.neighboursOf(peer)));
     }
 
     /** Sends an answer to the peer from which its request has arrived, unless that connection has closed. */
