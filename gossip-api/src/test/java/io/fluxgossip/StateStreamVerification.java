@@ -41,7 +41,7 @@ public abstract class StateStreamVerification extends PublisherVerification<Obje
     @Override
     public Publisher<Object> createPublisher(long elements) {
         return Flux.defer(() -> {
-            Scheduler timers = withoutShortPauses();
+            Scheduler timers = new WithoutShortPauses();
             GossipNode node = Objects.requireNonNull(NodeSpec.of("test", "n")
                     .timers(timers)
                     .start(new NoNetwork())
@@ -80,12 +80,43 @@ public abstract class StateStreamVerification extends PublisherVerification<Obje
     }
 
     /** Skips the 100 ms between two converged states, since the verification takes thousands of elements. */
-    private static Scheduler withoutShortPauses() {
-        return Schedulers.fromExecutorService(new ScheduledThreadPoolExecutor(1) {
+    private static final class WithoutShortPauses implements Scheduler {
+        private final AtomicLong skippedMillis = new AtomicLong();
+        private final Scheduler timers = Schedulers.fromExecutorService(new ScheduledThreadPoolExecutor(1) {
             @Override
             public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-                return super.schedule(task, unit.toMillis(delay) == 100 ? 0 : delay, unit);
+                long millis = unit.toMillis(delay);
+                if (millis < 90 || millis > 100) {
+                    return super.schedule(task, delay, unit);
+                }
+                skippedMillis.addAndGet(millis); // The core checks by its clock that the pause is over.
+                return super.schedule(task, 0, unit);
             }
         });
+
+        @Override
+        public long now(TimeUnit unit) {
+            return timers.now(unit) + unit.convert(skippedMillis.get(), TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public Disposable schedule(Runnable task) {
+            return timers.schedule(task);
+        }
+
+        @Override
+        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+            return timers.schedule(task, delay, unit);
+        }
+
+        @Override
+        public Worker createWorker() {
+            return timers.createWorker();
+        }
+
+        @Override
+        public void dispose() {
+            timers.dispose();
+        }
     }
 }

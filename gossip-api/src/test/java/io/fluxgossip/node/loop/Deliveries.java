@@ -8,6 +8,7 @@ public final class Deliveries {
     private Deliveries() {}
 
     public static Delivery on(Scheduler timers, Scheduler subscribers) {
-        return new Delivery("n", timers, subscribers, new SerialLoop(() -> {}, Runnable::run));
+        return new Delivery(
+                "n", timers, subscribers, new SerialLoop(() -> {}, Runnable::run, 64, /* reservedFrames= */ 0));
     }
 }
