@@ -59,7 +59,6 @@ final class SerialLoop {
     private final Runnable afterEachTurn;
     private final Executor overflowExecutor;
     private final int maxTasksPerTurn;
-    private final int reservedFrames;
 
     /** The last thread that found the loop idle. */
     private volatile @Nullable Thread lastCaller;
@@ -85,12 +84,10 @@ final class SerialLoop {
      * @param overflowExecutor takes the loop over from a caller when other threads keep it busy
      */
     SerialLoop(Runnable afterEachTurn, Executor overflowExecutor) {
-        this(afterEachTurn, overflowExecutor, MAX_TASKS_PER_TURN, RESERVED_FRAMES);
+        this(afterEachTurn, overflowExecutor, MAX_TASKS_PER_TURN);
     }
 
-    /** For the exploration of interleavings, which needs short turns and traces each frame. */
-    SerialLoop(Runnable afterEachTurn, Executor overflowExecutor, int maxTasksPerTurn, int reservedFrames) {
-        this.reservedFrames = reservedFrames;
+    SerialLoop(Runnable afterEachTurn, Executor overflowExecutor, int maxTasksPerTurn) {
         this.afterEachTurn = afterEachTurn;
         this.overflowExecutor = overflowExecutor;
         this.maxTasksPerTurn = maxTasksPerTurn;
@@ -187,7 +184,7 @@ final class SerialLoop {
      */
     void reserveStack() {
         if (!isRunByCurrentThread()) {
-            reserveStack(reservedFrames, 0, 0, 0, 0, 0, 0);
+            reserveStack(RESERVED_FRAMES, 0, 0, 0, 0, 0, 0);
         }
     }
 

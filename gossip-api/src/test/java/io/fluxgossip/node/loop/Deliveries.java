@@ -8,7 +8,6 @@ public final class Deliveries {
     private Deliveries() {}
 
     public static Delivery on(Scheduler timers, Scheduler subscribers) {
-        return new Delivery(
-                "n", timers, subscribers, new SerialLoop(() -> {}, Runnable::run, 64, /* reservedFrames= */ 0));
+        return new Delivery("n", timers, subscribers, new SerialLoop(() -> {}, Runnable::run));
     }
 }

@@ -130,7 +130,7 @@ class InterleavingsTest {
 
     @Test
     void theLoopRunsEachTaskOnceAlsoWhenItChangesThreads() {
-        explore(() -> threeTasks((afterwards, relief) -> new SerialLoop(afterwards, relief, 1, 0)::run));
+        explore(() -> threeTasks((afterwards, relief) -> new SerialLoop(afterwards, relief, 1)::run));
     }
 
     /** The faulty loop does not check its queue again after it has become idle. */
@@ -179,7 +179,7 @@ class InterleavingsTest {
     @Test
     void anUrgentTaskRunsOnceAmongOthers() {
         explore(() -> threeTasks((afterwards, relief) -> {
-            SerialLoop loop = new SerialLoop(afterwards, relief, 1, 0);
+            SerialLoop loop = new SerialLoop(afterwards, relief, 1);
             AtomicInteger submitted = new AtomicInteger();
             return task ->
                     (submitted.incrementAndGet() == 2 ? (Executor) loop::runFirst : (Executor) loop::run).execute(task);
@@ -189,7 +189,7 @@ class InterleavingsTest {
     @Test
     void aTaskThatTakesTheLoopDirectlyRunsAloneAndLeavesNoneBehind() {
         explore(() -> threeTasks((afterwards, relief) -> {
-            SerialLoop loop = new SerialLoop(afterwards, relief, 1, 0);
+            SerialLoop loop = new SerialLoop(afterwards, relief, 1);
             return task -> {
                 if (!loop.tryRunDirectly(task, () -> false)) {
                     loop.run(task);

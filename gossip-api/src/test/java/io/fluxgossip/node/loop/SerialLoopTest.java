@@ -17,7 +17,7 @@ class SerialLoopTest {
         List<Runnable> relief = new ArrayList<>();
         AtomicInteger tasks = new AtomicInteger();
         List<Integer> followUps = new ArrayList<>();
-        SerialLoop loop = new SerialLoop(() -> followUps.add(tasks.get()), relief::add, 10, 0);
+        SerialLoop loop = new SerialLoop(() -> followUps.add(tasks.get()), relief::add, 10);
         loop.run(() -> {
             tasks.incrementAndGet();
             CompletableFuture.runAsync(
@@ -34,7 +34,7 @@ class SerialLoopTest {
     void tasksSubmittedByTheRunningThreadAreNotHandedOff() {
         List<Runnable> relief = new ArrayList<>();
         AtomicInteger tasks = new AtomicInteger();
-        SerialLoop loop = new SerialLoop(() -> {}, relief::add, 10, 0);
+        SerialLoop loop = new SerialLoop(() -> {}, relief::add, 10);
         loop.run(() -> IntStream.range(0, 35).forEach(i -> loop.run(tasks::incrementAndGet)));
         assertThat(tasks).hasValue(35);
         assertThat(relief).isEmpty();
