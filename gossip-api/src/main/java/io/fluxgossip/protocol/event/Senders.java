@@ -59,7 +59,7 @@ public final class Senders {
 
     private final Set<Sender> withWaitingEvents = new LinkedHashSet<>();
 
-    /** The senders of which the replica holds nothing, the one that was purged first in front. */
+    /** The senders whose last tombstone was purged, oldest first. */
     private final Set<Sender> purged = new LinkedHashSet<>();
 
     /** The result of the last {@link #findSender}, cached because events of one sender often follow each other. */
