@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** Counters, sets and siblings while members pause, are cut off, depart or have no room. */
 class MergingUnderChangeTest {
@@ -237,6 +238,31 @@ class MergingUnderChangeTest {
                     observer.topicsOfMembers().single().toFuture();
             cluster.runUntil(report::isDone);
             return report.join().topics().get(0).bytes();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void elementThatWasRemovedBeforeTheEndOfItsLifetimeIsNotRestored(boolean isAwayAtRemoval) {
+        MemoryStorage disks = new MemoryStorage(1);
+        MergingSpec<SetTopic<String, String>> spec =
+                GROUPS.expiring(ofMinutes(30)).durable();
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.storage(disks))) {
+            List<SetTopic<String, String>> groups = cluster.topics(spec);
+            groups.get(0).add("admins", "ann").subscribe();
+            cluster.advance(LIMIT);
+            GossipNode third = cluster.node("n3");
+            Mono.delay(ofSeconds(isAwayAtRemoval ? 0 : 100), cluster.scheduler())
+                    .then(third.leave())
+                    .subscribe();
+            cluster.advance(LIMIT);
+            groups.get(1).remove("admins", "ann").subscribe();
+            cluster.advance(ofMinutes(3));
+
+            SetTopic<String, String> restored = cluster.restart("n3").topic(spec);
+            cluster.advance(LIMIT);
+
+            assertThat(restored.elements("admins")).isEmpty();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,6 +68,13 @@ final class RegisterCells implements Cells {
             return new RegisterCell(entry, dot, context, hasValue ? in.readRemaining() : null);
         }
 
+        /** Whether this cell replaces another one for the rest of its lifetime. An owned cell may end at any time. */
+        boolean replacesUntilEndOf(RegisterCell other) {
+            Lease lease = Objects.requireNonNull(other.entry.lease());
+            boolean lastsAsLong = !entry.isOwned() && !lease.owned() && !entry.isOverAt(lease.endMillis() - 1);
+            return lastsAsLong && CausalContext.of(context.stream()).covers(other.dot);
+        }
+
         /** Tests every writer, so that the waiting times for them run together. */
         boolean allContextWritersMatch(LongPredicate condition) {
             return context.stream().mapToLong(Dot::writer).filter(condition).count() == context.size();
@@ -90,7 +98,7 @@ final class RegisterCells implements Cells {
         return new RegisterCells(
                 next,
                 next.stream()
-                        .filter(cell -> !cell.entry.expires() && isReplaced(cell))
+                        .filter(cell -> !cell.entry.isOwned() && isReplaced(cell))
                         .map(RegisterCell::dot));
     }
 
@@ -140,14 +148,15 @@ final class RegisterCells implements Cells {
     }
 
     /**
-     * Returns the replaced cells that have a lifetime or an owner. They must expire early: the cell that has replaced
-     * them may expire first, and without its context they would be visible again. Other replaced cells are removed by a
-     * delete; see {@link #deletableCells}.
+     * Returns the replaced cells that must expire early: the cells that have replaced them may expire first, and
+     * without their contexts they would be visible again. Other replaced cells are removed by a delete, which also
+     * reaches journals and absent nodes; see {@link #deletableCells}.
      */
     @Override
     public List<Entry> redundantCells(Slot slot) {
         return cells.stream()
                 .filter(cell -> cell.entry.expires() && isReplaced(cell))
+                .filter(cell -> cells.stream().noneMatch(other -> other.replacesUntilEndOf(cell)))
                 .map(RegisterCell::entry)
                 .toList();
     }
