@@ -125,4 +125,27 @@ class ClockStepTest {
             assertThat(held).isCompleted();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
+    void ownedCountThatAnotherNodeDatesAgainLastsAsLongAsItsOwner(long seed, boolean isOwnerLost) {
+        try (SimulatedCluster three = SimulatedCluster.of(3, seed)) {
+            List<CounterTopic<String>> counters =
+                    three.topics(TopicSpec.counter("c", Codec.utf8()).owned());
+            three.advance(ofSeconds(5));
+            counters.get(2).add("k", 1).block();
+            three.advance(ofSeconds(1));
+            three.pause("n3", ofSeconds(6));
+            List.of("n1", "n2", "n3").forEach(name -> three.setClock(name, ofMinutes(-5)));
+            three.advance(ofSeconds(5));
+            assertThat(counters.get(0).get("k")).isOne();
+
+            if (isOwnerLost) {
+                three.crash("n3");
+            }
+            three.advance(ofMinutes(2));
+
+            assertThat(counters.get(0).get("k")).isEqualTo(isOwnerLost ? 0 : 1);
+        }
+    }
 }

@@ -58,7 +58,8 @@ final class WriterHistories {
         context.count(Counter.HISTORIES_BEGUN, 1);
         clock.restart(context.wallMillis());
         for (OpenTopic topic : topics.all()) {
-            List<Update> updates = topic.replica().beginHistory(rewritesAll, context.maxTimestamp(), earlierBy);
+            List<Update> updates =
+                    topic.replica().beginHistory(rewritesAll, context.maxTimestamp(), earlierBy, context.leaseMillis());
             clock.observe(topic.replica().lastTimestamp());
             if (!updates.isEmpty()) {
                 pushScheduler.onLocalWrite(topic, 0, updates.size());

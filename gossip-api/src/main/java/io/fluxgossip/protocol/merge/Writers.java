@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.merge.WriterPresence.Status;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,9 +153,16 @@ final class Writers {
         return hasSuccessor ? Status.GONE : presence.statusOf(origin.life());
     }
 
-    /** Whether a writer with this origin was this run of this node, before it reopened the topic. */
+    /**
+     * Whether a writer with this origin was this run of this node, before it reopened the topic. After a clock fault,
+     * the cells of other writers may have an origin of this node too.
+     */
     boolean isEarlierOwnWriter(long writer, NodeId origin) {
-        return !isOwn(writer) && isOfThisNode(origin);
+        return !isOwn(writer)
+                && isOfThisNode(origin)
+                && (Hashing.hash(origin) == writer
+                        || Stream.iterate(origin.life(), earlier -> !earlier.equals(origin), NodeId::nextHistory)
+                                .anyMatch(earlier -> Hashing.hash(earlier) == writer));
     }
 
     private boolean isOfThisNode(NodeId origin) {

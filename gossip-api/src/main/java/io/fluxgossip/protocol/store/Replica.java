@@ -452,12 +452,14 @@ public final class Replica implements Store {
      *     name that this node never made
      * @param maxTimestamp the highest timestamp that peers accept; all writes with a higher one are written again
      * @param earlierBy the amount by which the timestamps of those writes are lowered
+     * @param leaseMillis the time on the clock for lifetimes
      * @return an update for each entry that was written again
      */
-    public List<Update> beginHistory(boolean rewriteAll, long maxTimestamp, long earlierBy) {
+    public List<Update> beginHistory(boolean rewriteAll, long maxTimestamp, long earlierBy, long leaseMillis) {
         NodeId previous = writer;
         writer = previous.nextHistory();
-        return new Restamping(keyIndex, writer, maxTimestamp, earlierBy).moveWrites(rewriteAll ? previous : null);
+        return new Restamping(keyIndex, writer, maxTimestamp, earlierBy)
+                .moveWrites(rewriteAll ? previous : null, leaseMillis);
     }
 
     /** Returns the highest known timestamp of all origins in the digest. A local write needs a higher one. */

@@ -30,6 +30,9 @@ final class Restamping {
     /** One minute, as a difference of timestamps. By default, the clocks of members may differ by that much. */
     private static final long OWNER_MARGIN = 60_000L << Version.COUNTER_BITS;
 
+    /** Longest lifetime of the copy of a value that another node owns. That node makes its own copy, unless it ends. */
+    private static final long FOREIGN_COPY_MILLIS = 60_000;
+
     private final KeyIndex keyIndex;
     private final History newHistory;
     private final long maxTimestamp;
@@ -62,8 +65,9 @@ final class Restamping {
      * only the hash of the key is kept. Returns an update for each moved entry.
      *
      * @param abandonedOrigin an origin whose entries are all moved, whatever their timestamps; null if there is none
+     * @param leaseMillis the time on the clock for lifetimes
      */
-    List<Update> moveWrites(@Nullable NodeId abandonedOrigin) {
+    List<Update> moveWrites(@Nullable NodeId abandonedOrigin, long leaseMillis) {
         List<Entry> toMove = new ArrayList<>();
         for (Entry entry : keyIndex.entries()) {
             if (entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin)) {
@@ -71,7 +75,7 @@ final class Restamping {
             }
         }
         toMove.sort(Comparator.comparingLong(this::preferredTimestamp).thenComparing(Entry::version));
-        toMove.forEach(this::moveEntry);
+        toMove.forEach(entry -> moveEntry(entry, leaseMillis));
         for (History history : List.copyOf(keyIndex.histories().listed().values())) {
             if (history != newHistory) {
                 history.dormantTombstones()
@@ -109,14 +113,17 @@ final class Restamping {
         return !entry.origin().life().equals(newHistory.origin().life());
     }
 
-    private void moveEntry(Entry old) {
+    private void moveEntry(Entry old, long leaseMillis) {
         if (old.isOwned() && isForeign(old) && !keyIndex.histories().members().isPresent(old.origin())) {
-            // The value is hidden, and moving it would show it for as long as this node runs.
+            // The value is hidden, and moving it would show it.
             keyIndex.remove(old);
             updates.add(Update.dropped(old));
             return;
         }
-        Lease lease = old.lease();
+        long endMillis = leaseMillis + FOREIGN_COPY_MILLIS;
+        Lease lease = old.isOwned() && isForeign(old) && !old.isOverAt(endMillis)
+                ? new Lease(FOREIGN_COPY_MILLIS, endMillis, /* owned= */ true, /* orphaned= */ false)
+                : old.lease();
         long timestamp = assignTimestamp(old.timestamp(), preferredTimestamp(old));
         Entry moved = new Entry(old.key(), old.value(), timestamp, newHistory.origin(), lease, old.seenMillis());
         updates.add(keyIndex.put(moved, newHistory));

@@ -114,7 +114,7 @@ class ExpectedPeerStateTest {
         NodeId self = ours.writer();
         receive(ours, write(X, 1, "k"));
         ours.write(new PendingWrite(Bytes.utf8("k"), Bytes.EMPTY), 100, 0);
-        ours.beginHistory(true, 50, 70);
+        ours.beginHistory(true, 50, 70, 0);
         ours.apply(new Run(self, 99, 100, List.of(write(self, 100, "k"))), Long.MAX_VALUE, new ArrayList<>());
         receive(theirs, write(X, 1, "k"));
         assertThat(ours.expectedPeerState().expectedSum(theirs.digest())).isPresent();

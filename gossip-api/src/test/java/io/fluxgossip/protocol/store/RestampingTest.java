@@ -41,7 +41,7 @@ class RestampingTest {
         write("fine", Bytes.EMPTY, 10);
         write("late", Bytes.EMPTY, 100);
         write("later", Bytes.EMPTY, 107);
-        replica.beginHistory(false, LATEST, 70);
+        replica.beginHistory(false, LATEST, 70, 0);
         assertThat(held("fine")).extracting(Entry::timestamp, Entry::origin).containsExactly(10L, SELF);
         assertThat(held("late")).extracting(Entry::timestamp, Entry::origin).containsExactly(30L, NEXT);
         assertThat(held("later")).extracting(Entry::timestamp, Entry::origin).containsExactly(37L, NEXT);
@@ -54,10 +54,13 @@ class RestampingTest {
         write("fine", Bytes.EMPTY, LATEST);
         Entry late = write("late", Bytes.EMPTY, 100);
         write("later", Bytes.EMPTY, 101);
-        assertThat(replica.beginHistory(false, LATEST, 10)).hasSize(2).first().satisfies(update -> {
-            assertThat(update.previous()).isEqualTo(late);
-            assertThat(update.entry()).isEqualTo(held("late"));
-        });
+        assertThat(replica.beginHistory(false, LATEST, 10, 0))
+                .hasSize(2)
+                .first()
+                .satisfies(update -> {
+                    assertThat(update.previous()).isEqualTo(late);
+                    assertThat(update.entry()).isEqualTo(held("late"));
+                });
         assertThat(held("fine")).extracting(Entry::origin).isEqualTo(SELF);
         assertThat(held("late")).extracting(Entry::timestamp).isEqualTo(LATEST);
         assertThat(held("later")).extracting(Entry::timestamp).isEqualTo(LATEST + 1);
@@ -70,7 +73,7 @@ class RestampingTest {
         Entry later = new Entry(Bytes.utf8("k"), Bytes.utf8("later"), new Version(40, OTHER));
         Run segment = new Run(OTHER, 0, 40, List.of(later));
         replica.apply(segment, LATEST, new ArrayList<>());
-        replica.beginHistory(false, LATEST, 70);
+        replica.beginHistory(false, LATEST, 70, 0);
         assertThat(replica.watermark(OTHER)).isZero();
         replica.apply(segment, LATEST, new ArrayList<>());
         assertThat(held("k")).isEqualTo(later);
@@ -85,7 +88,7 @@ class RestampingTest {
         replica.apply(new Run(OTHER, 0, 40, List.of()), LATEST, new ArrayList<>());
         assertThat(replica.recentlyRetired()).containsExactly(early, OTHER);
         write("late", Bytes.EMPTY, 100);
-        replica.beginHistory(false, LATEST, 70);
+        replica.beginHistory(false, LATEST, 70, 0);
         assertThat(replica.watermark(OTHER)).isZero();
         assertThat(replica.watermark(early)).isEqualTo(20);
     }
@@ -93,14 +96,14 @@ class RestampingTest {
     @Test
     void conflictingHistoryIsRewrittenCompletely() {
         write("k", Bytes.EMPTY, 10);
-        replica.beginHistory(true, LATEST, 0);
+        replica.beginHistory(true, LATEST, 0, 0);
         assertThat(held("k")).extracting(Entry::timestamp, Entry::origin).containsExactly(10L, NEXT);
     }
 
     @Test
     void dormantTombstoneIsRestampedToo() {
         replica.makeDormant(write("k", null, 100));
-        replica.beginHistory(false, LATEST, 70);
+        replica.beginHistory(false, LATEST, 70, 0);
         assertThat(Objects.requireNonNull(replica.histories().get(NEXT)).listDormant())
                 .singleElement()
                 .matches(tombstone -> tombstone.timestamp() == 30);
