@@ -20,6 +20,7 @@ import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Singleton;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -423,6 +424,62 @@ class ObserverTest {
             assertThat(cluster.node("n1"))
                     .extracting("engine.members.observers", InstanceOfAssertFactories.MAP)
                     .hasSizeLessThan(15);
+        }
+    }
+
+    @Test
+    void anObserverRemovesAValueWhoseOnlyHolderHasClosedTheTopic() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> flags = cluster.node("n1").topic(FLAGS);
+            await(cluster, flags.put("k", "v"));
+            Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
+            cluster.runUntil(() -> observed.containsKey("k"));
+
+            await(cluster, flags.leave());
+            cluster.node("n2").topic(FLAGS);
+            cluster.advance(ofSeconds(30));
+
+            assertThat(observed.keys()).isEmpty();
+        }
+    }
+
+    @Test
+    void aValueThatAnObserverHasRemovedIsInNoConvergedState() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> flags = cluster.topics(FLAGS).get(1);
+            Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
+            List<String> converged = new ArrayList<>();
+            observed.converged().mapNotNull(state -> state.get("k")).subscribe(converged::add);
+            cluster.advance(ofSeconds(5));
+            cluster.cut(List.of("n2"), List.of("n1"));
+            await(cluster, flags.put("k", "lost"));
+            cluster.runUntil(() -> observed.containsKey("k"));
+
+            cluster.crash("n2");
+            cluster.advance(ofSeconds(90));
+            await(cluster, cluster.node("n1").topic(FLAGS).put("k", "held"));
+            cluster.advance(ofSeconds(30));
+
+            assertThat(converged).containsExactly("held");
+        }
+    }
+
+    @Test
+    void aReplacedValueOfAnObserverDoesNotReturnWhenItsSuccessorEnds() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            MergingSpec<SiblingsTopic<String, String>> spec =
+                    TopicSpec.siblings("notes", Codec.utf8(), Codec.utf8()).owned();
+            SiblingsTopic<String, String> notes = cluster.topics(spec).get(1);
+            SiblingsTopic<String, String> observed = observe(cluster, "o").topic(spec);
+            await(cluster, observed.put("k", "old"));
+            cluster.runUntil(() -> notes.containsKey("k"));
+            await(cluster, notes.put("k", "new"));
+            cluster.advance(ofSeconds(10));
+
+            await(cluster, cluster.node("n2").leave());
+            cluster.advance(ofSeconds(10));
+
+            assertThat(observed.keys()).isEmpty();
         }
     }
 }

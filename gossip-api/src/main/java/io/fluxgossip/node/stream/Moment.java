@@ -21,13 +21,14 @@ public record Moment(long number, HashTrie<Bytes, Entry> entries, Digest digest,
 
     /**
      * Returns whether a write of an earlier snapshot may have vanished from this node without a successor. That is
-     * possible if the node has given its writes new timestamps under a new origin, after a clock fault, or has purged
-     * the tombstone of a later delete. A member that holds this node's present state then need not have held that
-     * write, so its confirmation proves nothing about the earlier snapshot.
+     * possible if the node has given its writes new timestamps under a new origin, after a clock fault, has purged the
+     * tombstone of a later delete, or is an observer and has removed what the members lack. A member that holds this
+     * node's present state then need not have held that write, so its confirmation proves nothing about the earlier
+     * snapshot.
      */
     public boolean mayHaveWithdrawnWritesOf(Moment earlier) {
         boolean hasNewOrigin = !writer.equals(earlier.writer);
-        return hasNewOrigin || hasPurgedBeyond(earlier);
+        return hasNewOrigin || hasPurgedBeyond(earlier) || earlier.coversMoreThan(this);
     }
 
     /** Returns whether purging has advanced since an earlier snapshot, past all writes that it covers. */
@@ -48,8 +49,11 @@ public record Moment(long number, HashTrie<Bytes, Entry> entries, Digest digest,
     /** Returns whether this snapshot has other entries than an earlier one, or its digest covers further writes. */
     public boolean hasChangedSince(Moment earlier) {
         boolean hasOtherEntries = entries.nextDifference(earlier.entries, null) != null;
-        return hasOtherEntries
-                || !digest.where((origin, watermark) -> watermark > earlier.digest.watermark(origin))
-                        .isEmpty();
+        return hasOtherEntries || coversMoreThan(earlier);
+    }
+
+    private boolean coversMoreThan(Moment other) {
+        return !digest.where((origin, watermark) -> watermark > other.digest.watermark(origin))
+                .isEmpty();
     }
 }

@@ -199,8 +199,8 @@ public final class MergedTopic {
         }
     }
 
-    private boolean isOwnedByThisNode(Entry cell) {
-        return cell.isOwned() && writers.isOwn(Slot.writerOf(cell.key()));
+    private boolean isDeletedByThisNode(Entry cell) {
+        return cell.isOwned() && presence.mayWrite() && writers.isOwn(Slot.writerOf(cell.key()));
     }
 
     // Cleanup
@@ -242,8 +242,8 @@ public final class MergedTopic {
                 .map(Map.Entry::getKey)
                 .toList();
         toExpire.forEach(redundantSinceMillis::remove);
-        toExpire.stream().filter(this::isOwnedByThisNode).forEach(staleOwnedCells::add);
-        return toExpire.stream().filter(cell -> !isOwnedByThisNode(cell)).toList();
+        toExpire.stream().filter(this::isDeletedByThisNode).forEach(staleOwnedCells::add);
+        return toExpire.stream().filter(cell -> !isDeletedByThisNode(cell)).toList();
     }
 
     // Writes of the application

@@ -28,6 +28,9 @@ public final class Following {
 
     private static final int COMPARISONS = 2;
 
+    /** Time for which a write must have been lacked, so that a member that has just started can fetch it. */
+    private static final long CONNECTED_MILLIS = 3_000;
+
     /** Time for which a write must have been lacked before holders without a connection are left out. */
     private static final long UNCONNECTED_MILLIS = 30_000;
 
@@ -85,14 +88,18 @@ public final class Following {
 
     /** Returns the watermarks in which a member is behind this node, unless it may still get those writes. */
     private Digest doubtfulOrigins(Digest theirs, List<NodeId> holders) {
-        Digest ahead = topic.replica()
-                .originsAhead(theirs)
-                .where((origin, watermark) -> topic.isOriginAbsent(origin) || holders.contains(origin.life()));
+        Digest ahead =
+                topic.replica().originsAhead(theirs).where((origin, watermark) -> !mayResend(origin.life(), holders));
         long now = context.nowMillis();
-        long waitMillis = holders.size() < topic.recipients().size() ? UNCONNECTED_MILLIS : 0;
+        long waitMillis = holders.size() < topic.recipients().size() ? UNCONNECTED_MILLIS : CONNECTED_MILLIS;
         lackedSinceMillis.keySet().retainAll(ahead.watermarks().keySet());
         return ahead.where(
                 (origin, watermark) -> now - lackedSinceMillis.computeIfAbsent(origin, first -> now) >= waitMillis);
+    }
+
+    /** Whether a writer has the topic open and is not compared, so that the members may still get its writes. */
+    private boolean mayResend(NodeId writer, List<NodeId> holders) {
+        return writer.equals(context.self()) || (topic.recipients().contains(writer) && !holders.contains(writer));
     }
 
     /** Removes a write that a member lacks, if its digest covers it. Returns false for a write of this node. */
