@@ -221,4 +221,23 @@ class DurableTopicTest {
                     .hasMessageContaining("NodeSpec.storage");
         }
     }
+
+    @Test
+    void healthRecoversWhenTheTopicThatCouldNotBeStoredIsClosed() {
+        MemoryStorage storage = new MemoryStorage(1);
+        try (SimulatedCluster single = SimulatedCluster.of(1, 1, spec -> spec.storage(storage))) {
+            GossipNode node = single.node("n1");
+            Topic<String, String> topic =
+                    node.topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable());
+            storage.full("n1", true);
+            topic.put("k", "v").subscribe();
+            single.advance(Duration.ofMinutes(3));
+            assertThat(node.currentHealth().state()).isEqualTo(Health.State.DEGRADED);
+
+            topic.leave().onErrorComplete().subscribe();
+            single.advance(Duration.ofSeconds(90));
+
+            assertThat(node.currentHealth().state()).isEqualTo(Health.State.UP);
+        }
+    }
 }

@@ -198,7 +198,7 @@ final class DurableTopics {
 
     /**
      * Finishes the writer of a topic that has been closed. Its last writes are still stored; if that fails, the node's
-     * health shows it.
+     * health shows it for a minute.
      *
      * @param lastOrigin the origin under which this node wrote to the topic last
      */

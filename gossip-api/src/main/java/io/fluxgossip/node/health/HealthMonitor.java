@@ -34,6 +34,9 @@ public final class HealthMonitor {
     /** Local health score from which on this node is reported as slow: missed answers minus received ones. */
     private static final int SLOW_NODE_SCORE = 4;
 
+    /** Time for which a failure of the storage counts. An open topic retries sooner, and a closed one never. */
+    private static final long STORAGE_FAULT_MILLIS = 60_000;
+
     private static final List<String> ALONE_REASONS = List.of("there is no other member");
     private static final List<String> ISOLATED_REASONS =
             List.of("all other members have failed, as it seems from here");
@@ -60,7 +63,7 @@ public final class HealthMonitor {
     private boolean isLeaving;
     private boolean isHeapNearlyFull;
     private boolean isCertificateValid = true;
-    private boolean isStorageWorking = true;
+    private long storageFaultEndMillis = Long.MIN_VALUE;
     /** The reason for each topic that lacks room to become ready, by its name. */
     private final Map<String, String> incompleteTopics = new TreeMap<>();
 
@@ -107,7 +110,11 @@ public final class HealthMonitor {
     /** Sets whether durable topics can be stored, for the next check. */
     public void setStorageWorking(boolean isWorking) {
         assert loop.isWithin();
-        isStorageWorking = isWorking;
+        storageFaultEndMillis = isWorking ? Long.MIN_VALUE : loop.now() + STORAGE_FAULT_MILLIS;
+    }
+
+    private boolean isStorageWorking() {
+        return loop.now() >= storageFaultEndMillis;
     }
 
     /** Sets the limits that keep a topic from becoming ready, for the next check; none if it is ready or closed. */
@@ -157,7 +164,7 @@ public final class HealthMonitor {
             boolean hasClockFault = !isAlone && isClockWrong;
             boolean suspectsMajority = 2 * census.suspected() > census.present();
             boolean isHealthy = isCertificateValid
-                    && isStorageWorking
+                    && isStorageWorking()
                     && !isHeapNearlyFull
                     && incompleteTopics.isEmpty()
                     && namesake == null
@@ -179,7 +186,7 @@ public final class HealthMonitor {
                         isCertificateValid
                                 ? ""
                                 : "the renewed certificate is invalid; the previous one is used until it expires",
-                        isStorageWorking ? "" : STORAGE_FAULT,
+                        isStorageWorking() ? "" : STORAGE_FAULT,
                         isHeapNearlyFull ? HEAP_FAULT : "",
                         namesake == null ? "" : describeNamesake(namesake))
                 .filter(fault -> !fault.isEmpty());
