@@ -12,8 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,7 +185,7 @@ public final class Membership {
             return false;
         }
         peers.set(view, context.nowMillis());
-        peers.setObservers(peers.all().stream().filter(table::isObserver).collect(Collectors.toSet()));
+        peers.setObservers(Set.copyOf(table.presentObservers()));
         roster.onPeersChanged();
         return true;
     }

@@ -1,8 +1,10 @@
 package io.fluxgossip.protocol.membership;
 
+import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeConfig.Selection;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.message.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class PeerSelection {
 
     private final CoreContext context;
     private final Peers peers;
+    private final KnownNodes nodes;
     private final MemberTable table;
     private final Connections connections;
 
@@ -63,6 +66,7 @@ public final class PeerSelection {
     public PeerSelection(CoreContext context, Peers peers, KnownNodes nodes, Connections connections) {
         this.context = context;
         this.peers = peers;
+        this.nodes = nodes;
         this.table = nodes.table();
         this.connections = connections;
     }
@@ -130,15 +134,22 @@ public final class PeerSelection {
 
     /** Whether rounds go to the neighbours only, and so use no temporary connections. */
     public boolean isLarge() {
+        return isLargeWith(0);
+    }
+
+    private boolean isLargeWith(int furtherMembers) {
         int maxLinks = context.config().maxLinks();
-        return table.presentCount() - table.presentObserverCount() > 2L * maxLinks
+        return table.presentCount() - table.presentObserverCount() + furtherMembers > 2L * maxLinks
                 && maxLinks >= MIN_NEIGHBOURS
                 && context.config().selection() != Selection.UNIFORM;
     }
 
-    /** Returns the peers to which this node keeps connections for its rounds; none unless the cluster is large. */
+    /**
+     * Returns the peers to which this node keeps connections for its rounds; none unless the cluster is large. Reported
+     * nodes count for that, or a joining node would close connections that it needs a moment later.
+     */
     public List<NodeId> neighbours() {
-        return neighboursOf(context.self());
+        return isLargeWith(nodes.pending().size()) ? onRings(context.self()) : List.of();
     }
 
     /**
@@ -146,11 +157,17 @@ public final class PeerSelection {
      * moves on to the next ones when many are lost at once.
      */
     List<NodeId> neighboursOf(NodeId member) {
-        if (!isLarge()) {
-            return List.of();
+        return isLarge() ? onRings(member) : List.of();
+    }
+
+    private List<NodeId> onRings(NodeId member) {
+        List<NodeId> alive = new ArrayList<>(peers.size());
+        for (MemberTable.Row row : table.all()) {
+            MemberState state = row.memberState();
+            if (state.state() == MemberStatus.ALIVE && !state.isObserver()) {
+                alive.add(state.member());
+            }
         }
-        List<NodeId> alive =
-                peers.all().stream().filter(peer -> !table.isSuspected(peer)).toList();
         return HashRings.neighbours(member, alive, context.config().maxLinks());
     }
 

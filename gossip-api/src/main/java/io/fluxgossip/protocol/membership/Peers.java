@@ -146,7 +146,8 @@ public final class Peers {
 
     /** Whether a run of a node cannot return: it has left, or a later run is present, which may be this node. */
     public boolean hasEnded(NodeId node) {
-        return hasLeft.test(node) || isLaterRun(self, node) || all.stream().anyMatch(peer -> isLaterRun(peer, node));
+        int next = Math.abs(Collections.binarySearch(all, node) + 1);
+        return hasLeft.test(node) || isLaterRun(self, node) || (next < all.size() && isLaterRun(all.get(next), node));
     }
 
     private static boolean isLaterRun(NodeId node, NodeId other) {
