@@ -66,20 +66,19 @@ final class Readiness implements Wait.Machine {
             exceededLimits = List.of(replica.capacity().describeExceededLimits());
         }
         // A member that has failed may only be cut off.
-        boolean isReady = tooLarge.stream()
-                        .noneMatch(
-                                id -> roster.hasFailed(id) || roster.present().contains(id))
-                && (roster.present().isEmpty()
-                        ? roster.isFirst()
-                        : hasCaughtUp
-                                && !connected.isEmpty()
-                                && wait.isDue(joinedMillis + millisForUnconnected())
-                                && catchUp.lastSeenBehindMillis().stream()
-                                        .allMatch(seen -> wait.isDue(seen + INTERRUPTED_MILLIS)));
-        if (isReady) {
+        boolean fits = tooLarge.stream()
+                .noneMatch(id -> roster.hasFailed(id) || roster.present().contains(id));
+        boolean holdsAllConnected = hasCaughtUp && !connected.isEmpty();
+        if (fits && (roster.present().isEmpty() ? roster.isFirst() : holdsAllConnected && hasWaitedForOthers())) {
             return WaitStatus.MET;
         }
         return exceededLimits.isEmpty() ? WaitStatus.ASKING : WaitStatus.REFUSED;
+    }
+
+    /** Whether the time is over for members that are not connected, or whose transfer was interrupted. */
+    private boolean hasWaitedForOthers() {
+        return wait.isDue(joinedMillis + millisForUnconnected())
+                && catchUp.lastSeenBehindMillis().stream().allMatch(seen -> wait.isDue(seen + INTERRUPTED_MILLIS));
     }
 
     /** Returns how long to wait for members that are not connected or not known; 0 if there are none. */
