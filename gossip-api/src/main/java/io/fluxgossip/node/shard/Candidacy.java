@@ -104,22 +104,23 @@ record Candidacy(
     private static Candidacy decode(Bytes bytes) {
         String[] fields = bytes.toUtf8().split(" ", 4);
         String plain = fields[0].equals("active") ? "~SETTLED:0:0:0" : "~JOINING:0:0:0";
-        Set<String> extension = itemsOf(fields[2], "~");
-        String[] parts = extension.stream().findFirst().orElse(plain).split("[~:]", -1);
+        String[] items = fields[2].split(",", -1);
+        Set<String> extension = itemsOf(items, "~");
+        String[] parts = extension.stream().findFirst().orElse(plain).split(":", -1);
         return new Candidacy(
                 fields[3],
-                Phase.valueOf(parts[1]),
+                Phase.valueOf(parts[0].substring(1)),
                 extension.isEmpty(),
                 Integer.parseInt(fields[1]),
-                Integer.parseInt(parts[2]),
-                Long.parseUnsignedLong(parts[3], 16),
-                Long.parseLong(parts[4]),
-                itemsOf(fields[2], "0123456789abcdef"),
-                itemsOf(fields[2], "!#"));
+                Integer.parseInt(parts[1]),
+                Long.parseUnsignedLong(parts[2], 16),
+                Long.parseLong(parts[3]),
+                itemsOf(items, "0123456789abcdef"),
+                itemsOf(items, "!#"));
     }
 
-    private static Set<String> itemsOf(String list, String initials) {
-        return Stream.of(list.split(",", -1))
+    private static Set<String> itemsOf(String[] items, String initials) {
+        return Stream.of(items)
                 .filter(item -> !item.isEmpty() && initials.indexOf(item.charAt(0)) >= 0)
                 .collect(Collectors.toSet());
     }

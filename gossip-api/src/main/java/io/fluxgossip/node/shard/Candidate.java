@@ -41,6 +41,9 @@ final class Candidate<K, V> {
     /** Time that rows have to stop before the entry lists them, and the shortest time between two such lists. */
     private static final long LIST_AFTER_MILLIS = 250;
 
+    /** An entry with more answers is a long list too. All candidates write such entries when they start together. */
+    private static final int FEW_ANSWERS = 4;
+
     /** While more rows are stopping, the entry stays as it is, and all successors wait. */
     private static final int MAX_LISTED_ROWS = 1_000;
 
@@ -86,7 +89,7 @@ final class Candidate<K, V> {
 
     private Map<String, Candidacy> entries = Map.of();
 
-    /** When the rows that are stopping may be listed; null while there are none. */
+    /** When the entry may be written next; null while no rows are stopping and it has few answers. */
     private @Nullable Long listMillis;
 
     private long nextCheckMillis;
@@ -206,10 +209,11 @@ final class Candidate<K, V> {
         task.request();
     }
 
-    /** Answers that nobody needs any more cause no write. They go with the next one. */
+    /** A few answers that no candidate needs any more cause no write. They go with the next one. */
     private void writeEntry() {
         List<Long> stopping = jobs.stoppingRows(MAX_LISTED_ROWS + 1);
-        if (stopping.isEmpty()) {
+        boolean hasManyAnswers = written != null && written.yieldedTo().size() > FEW_ANSWERS;
+        if (stopping.isEmpty() && !hasManyAnswers) {
             listMillis = null;
         } else if (listMillis == null) {
             postponeList();
@@ -218,8 +222,7 @@ final class Candidate<K, V> {
             return;
         }
         Candidacy entry = coordination.entry(stopping);
-        Candidacy last = written;
-        if (last == null || (!entry.equals(last) && !entry.equals(last.withoutAnswers()))) {
+        if (!entry.equals(written) && (written == null || hasManyAnswers || !entry.equals(written.withoutAnswers()))) {
             written = entry;
             topic.put(id, entry, Put.owned()).subscribe(version -> onWritten(), this::onRefused);
             if (listMillis != null) {
