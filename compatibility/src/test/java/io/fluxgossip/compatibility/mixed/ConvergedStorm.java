@@ -445,7 +445,10 @@ final class ConvergedStorm {
     private void await(String what, BooleanSupplier condition, Runnable meanwhile) {
         for (int step = 0; violations.isEmpty() && !condition.getAsBoolean(); step++) {
             if (step == 1_200) {
-                fail("not within five minutes: " + what);
+                fail("not within five minutes: " + what + "; "
+                        + open().stream()
+                                .map(node -> node.name + " shows " + writesOf(new TreeMap<>(node.topicNode.values())))
+                                .toList());
             }
             meanwhile.run();
             time.advanceTimeBy(ofMillis(250));

@@ -50,6 +50,14 @@ class MixedStormTest {
         check(4, List.of(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
     }
 
+    /** In this seed, the values of one owner are gone for good, and the other owner cannot be connected to. */
+    @Test
+    @NeedsBaselines
+    void droppedValuesOfTwoOwnersAreFetchedFromOnePeer() {
+        Storm storm = (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run();
+        assertThat(violations(LongStream.of(814), Baseline.all(), storm)).isEmpty();
+    }
+
     private static void check(long inBuilds, List<Baseline> baselines, Storm storm) {
         Long single = Long.getLong("gossip.seed");
         long first = single == null ? 0 : single;

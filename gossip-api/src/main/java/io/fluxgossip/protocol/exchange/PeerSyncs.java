@@ -155,7 +155,7 @@ public final class PeerSyncs implements PullRequests {
     /** Streams the dropped values of each owner that has returned, from that owner or from another peer. */
     public void restoreOwnedValues(OpenTopic topic) {
         topic.droppedValues().dueRequests().forEach((owner, known) -> {
-            List<NodeId> sources = topic.droppedValues().asksOwner() && peers.contains(owner)
+            List<NodeId> sources = peers.contains(owner)
                     ? List.of(owner)
                     : topic.recipients().all().stream()
                             .filter(links::isConnected)

@@ -72,7 +72,8 @@ public final class DroppedValues {
 
     /**
      * Handles the timer: returns the digest with which to request the state of each owner that has returned. Returns
-     * none while the topic is refusing entries.
+     * none while the topic is refusing entries. Owners may be out of reach, so every other attempt has one digest for
+     * all of them, under the id of this node, which stands for any peer.
      */
     public Map<NodeId, Digest> dueRequests() {
         alarm.onFired();
@@ -80,21 +81,14 @@ public final class DroppedValues {
         due().forEach(history -> {
             alarm.arm(RETRY_MILLIS << Math.min(5, attempts / 4));
             if (!replica.capacity().hasRefusedForRoom()) {
-                NodeId owner = history.origin().life();
+                NodeId source = (attempts % 2 == 0 ? history.origin() : replica.writer()).life();
                 NavigableMap<NodeId, Long> known = new TreeMap<>(
-                        requests.getOrDefault(owner, replica.knownDigest()).watermarks());
+                        requests.getOrDefault(source, replica.knownDigest()).watermarks());
                 known.merge(history.origin(), history.droppedAfter(), Math::min);
-                requests.put(owner, new Digest(known));
+                requests.put(source, new Digest(known));
             }
         });
         attempts = requests.isEmpty() ? 0 : attempts + 1;
         return requests;
-    }
-
-    /**
-     * Whether this attempt goes to the owner. Every other one goes to any peer, since the owner may be out of reach.
-     */
-    public boolean asksOwner() {
-        return attempts % 2 == 1;
     }
 }
