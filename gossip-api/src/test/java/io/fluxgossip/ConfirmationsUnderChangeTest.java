@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -392,6 +393,30 @@ class ConfirmationsUnderChangeTest {
 
                 assertThat(failures).as("after %d ms", millis).isEmpty();
             }
+        }
+    }
+
+    /** The 8 kept peers have room for fewer connections than there are other members, as 16 have among 500. */
+    @Test
+    @Tag("long")
+    void steadyWritesThatAllConfirmOpenFewConnectionsOfRelays() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(110, 1, node -> node.maxLinks(8))) {
+            Topic<String, String> topic = cluster.topics(SPEC).get(6);
+            cluster.advance(ofSeconds(90));
+            List<Long> dials = new ArrayList<>();
+
+            for (int i = 0; i <= 15; i++) {
+                CompletableFuture<Version> write =
+                        acknowledged(topic, Ack.all(), LIMIT).toFuture();
+                cluster.advance(ofSeconds(1));
+                cluster.runUntil(write::isDone);
+                assertThat(write).isCompleted();
+                dials.add(cluster.nodes().stream()
+                        .mapToLong(node -> cluster.counts(node.id().name()).dials())
+                        .sum());
+            }
+
+            assertThat(dials.get(15) - dials.get(5)).as("for exchanges").isLessThan(20);
         }
     }
 }

@@ -160,6 +160,17 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return link;
     }
 
+    /** Dials a peer that has no link, if no other connection has to be closed for it. Returns whether it does. */
+    public boolean dialIfRoom(NodeId peer) {
+        boolean dials = hasRoom() && !links.containsKey(peer);
+        if (dials) {
+            PeerLink link = create(peer);
+            temporary.add(link);
+            dial(link);
+        }
+        return dials;
+    }
+
     /** Opens the connections that peers were expected to open and have not. */
     public void openExpected() {
         expectedAlarm.onFired();

@@ -100,7 +100,7 @@ final class ReceiptRouter {
             this.topic = topic;
             this.request = request;
             this.onAnswer = onAnswer;
-            prefersDirect = prefersDirect(member);
+            prefersDirect = prefersDirect(member) || (needsMoreRelays() && links.dialIfRoom(member));
             open.put(request.number(), this);
         }
 
@@ -145,6 +145,12 @@ final class ReceiptRouter {
         }
     }
 
+    /** Whether so many members are being asked that the kept peers lack connections to relay all requests. */
+    private boolean needsMoreRelays() {
+        long maxLinks = parts.context.config().maxLinks();
+        return open.size() > maxLinks * maxLinks;
+    }
+
     /** Whether a member is connected, or this node may keep connections to all and is not dialling this one yet. */
     boolean prefersDirect(NodeId member) {
         boolean mayDial =
@@ -154,9 +160,9 @@ final class ReceiptRouter {
 
     /**
      * Returns the peers that can be relays for a member, the preferred one first: a neighbour of the member, which
-     * keeps a connection to it anyway. All nodes rank the others in the same order
-     * (rendezvous hashing), so that few relays need a connection to the member. A relay must have the right to write,
-     * since the member would otherwise answer that its missing writes are forbidden.
+     * keeps a connection to it anyway. All nodes rank the others in the same order (rendezvous hashing), so that few
+     * relays need a connection to the member. A relay must have the right to write, since the member would otherwise
+     * answer that its missing writes are forbidden.
      */
     private List<NodeId> relaysTo(NodeId member, OpenTopic topic) {
         long memberHash = Hashing.hash(member);
