@@ -181,11 +181,14 @@ public final class Engine implements Transport.Host {
         if (peer.speaker().isObserver() && settings.isObserver() && !peer.node().equals(id())) {
             return Optional.of("both nodes are observers, which connect to members only");
         }
-        boolean isNameOfMember = (name.equals(id().name()) && !settings.isObserver())
-                || members.present().stream().anyMatch(member -> member.name().equals(name));
-        return peer.speaker().isObserver() && isNameOfMember
+        return peer.speaker().isObserver() && isNameOfMember(name)
                 ? Optional.of("an observer needs a name of its own, and " + name + " is that of a member")
                 : refusalOf(peer.node());
+    }
+
+    private boolean isNameOfMember(String name) {
+        return (name.equals(id().name()) && !settings.isObserver())
+                || members.present().stream().anyMatch(member -> member.name().equals(name));
     }
 
     /** Returns the address for other nodes; empty for a wildcard address, which identifies no machine. */

@@ -2,7 +2,9 @@ package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -25,14 +27,15 @@ public final class HashRings {
      * @param degree the mean number of neighbours, 2 or more. Members of a smaller cluster are all connected
      */
     public static List<NodeId> neighbours(NodeId node, List<NodeId> members, int degree) {
-        List<NodeId> others =
-                members.stream().filter(member -> !member.equals(node)).toList();
+        List<NodeId> others = Collections.binarySearch(members, node) < 0
+                ? members
+                : members.stream().filter(member -> !member.equals(node)).toList();
         if (others.size() <= degree) {
             return others;
         }
         long own = Hashing.hash(node.name());
-        long[] hashes =
-                others.stream().mapToLong(other -> Hashing.hash(other.name())).toArray();
+        long[] hashes = new long[others.size()];
+        Arrays.setAll(hashes, i -> Hashing.hash(others.get(i).name()));
         BitSet neighbours = new BitSet();
         for (int ring = degree % 2 == 1 ? HALF_RING : 0; ring < degree / 2; ring++) {
             if (isOn(ring, own)) {
