@@ -45,6 +45,25 @@ class FeatureStormTest {
                 EnumSet.range(Feature.VALUES, Feature.EVENTS));
     }
 
+    /** The sabotages of counters rely on these seeds. */
+    @Test
+    @Tag("long")
+    void countersLoseNoAdditionOnFullNodesOrInLongPartitions() {
+        Set<Feature> on = EnumSet.of(
+                Feature.COUNTERS,
+                Feature.LIMITS,
+                Feature.PAUSES,
+                Feature.PARTITIONS,
+                Feature.LEAVES,
+                Feature.SHORT_RETENTION);
+        for (long seed = 1; seed <= 12; seed++) {
+            Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
+            assertThat(Storm.run(plan, Storm.Phase.IDLE, line -> {}))
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
     private static void run(String name, int inBuilds, Set<Feature> on, Set<Feature> off) {
         Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
         LongConsumer run = seed -> {
