@@ -18,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -27,6 +28,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 /**
  * Tests writes that arrive faster than the node can apply them. Another thread occupies the node's loop to cause this.
  */
+@Tag("slow")
 class OverloadTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

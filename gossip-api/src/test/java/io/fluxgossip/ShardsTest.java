@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -515,6 +516,7 @@ class ShardsTest {
 
     @Test
     @Tag("long")
+    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
     void costsAreTheSameWithAHundredThousandRows() {
         checkCosts(100_000);
     }

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -159,6 +160,7 @@ class ViewsPerUserTest {
 
     @Test
     @Tag("long")
+    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
     void aChangeAndANewViewCostTheirGroupAmongAMillionRows() {
         checkIndexCosts(1_000_000);
     }

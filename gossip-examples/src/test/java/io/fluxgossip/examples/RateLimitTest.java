@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client asks all instances at once, far more often than it may. */
+@Tag("slow")
 class RateLimitTest {
 
     private static final int INSTANCES = 5;

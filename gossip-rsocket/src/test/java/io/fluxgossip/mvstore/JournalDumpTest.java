@@ -16,10 +16,12 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a journal can be read without its node, and restored for another node. */
+@Tag("slow")
 class JournalDumpTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);

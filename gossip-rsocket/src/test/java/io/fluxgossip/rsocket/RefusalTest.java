@@ -45,6 +45,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -53,6 +54,7 @@ import reactor.core.publisher.Flux;
  * Checks that foreign nodes and malformed or oversized input are refused with a reason and counted, and that the node
  * keeps working.
  */
+@Tag("slow")
 class RefusalTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

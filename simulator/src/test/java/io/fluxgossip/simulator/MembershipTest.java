@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** 100 nodes that probe every 300 ms, and keep connections to all. */
+@Tag("slow")
 class MembershipTest {
 
     private static final int NODES = 100;
@@ -138,7 +139,6 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("slow")
     void leavingNodeIsRemovedPromptlyAndNeverReportedAsFailed() {
         simulation.advance(Duration.ofSeconds(10));
         simulation.leave("n00007");

@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cost of receipts from all members, in messages and in time. */
+@Tag("slow")
 class ReceiptCostTest {
 
     private static final int NODES = 16;

@@ -25,11 +25,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the reader accepts fields of later protocol versions, and the field order of other implementations. */
+@Tag("slow")
 class UnknownFieldsTest {
 
     private static final int FRAMES = 500;
