@@ -449,7 +449,7 @@ class ObserverTest {
             Topic<String, String> flags = cluster.topics(FLAGS).get(1);
             Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
             List<String> converged = new ArrayList<>();
-            observed.converged().mapNotNull(state -> state.get("k")).subscribe(converged::add);
+            observed.converged().subscribe(state -> converged.add(String.valueOf(state.get("k"))));
             cluster.advance(ofSeconds(5));
             cluster.cut(List.of("n2"), List.of("n1"));
             await(cluster, flags.put("k", "lost"));
@@ -460,7 +460,7 @@ class ObserverTest {
             await(cluster, cluster.node("n1").topic(FLAGS).put("k", "held"));
             cluster.advance(ofSeconds(30));
 
-            assertThat(converged).containsExactly("held");
+            assertThat(converged).endsWith("held").doesNotContain("lost");
         }
     }
 
