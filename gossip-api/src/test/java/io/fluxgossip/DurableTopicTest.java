@@ -240,4 +240,22 @@ class DurableTopicTest {
             assertThat(node.currentHealth().state()).isEqualTo(Health.State.UP);
         }
     }
+
+    @Test
+    void healthStaysDegradedWhileTheRetryOfAnOpenTopicHangs() {
+        MemoryStorage storage = new MemoryStorage(1);
+        try (SimulatedCluster single = SimulatedCluster.of(1, 1, spec -> spec.storage(storage))) {
+            GossipNode node = single.node("n1");
+            Topic<String, String> topic =
+                    node.topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable());
+            storage.full("n1", true);
+            topic.put("k", "v").subscribe();
+            single.advance(Duration.ofSeconds(10));
+
+            storage.latency("n1", Duration.ofMinutes(10), single.scheduler());
+            single.advance(Duration.ofMinutes(5));
+
+            assertThat(node.currentHealth().state()).isEqualTo(Health.State.DEGRADED);
+        }
+    }
 }

@@ -185,7 +185,7 @@ final class DurableTopics {
                     Objects.requireNonNull(journal),
                     config.name(),
                     fsync,
-                    healthMonitor::setStorageWorking);
+                    isStored -> reportHealth(config.name(), isStored));
             if (previousWriter != null) {
                 writer.startAfter(previousWriter);
             } else if (content != null) {
@@ -209,8 +209,15 @@ final class DurableTopics {
             storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor());
             JournalWriter.FinalState end = writer.finish();
             closedWriters.put(topic, end);
-            end.stored().subscribe(null, failure -> loop.submit(() -> healthMonitor.setStorageWorking(false)));
+            end.stored()
+                    .thenReturn(true)
+                    .onErrorReturn(false)
+                    .subscribe(isStored -> loop.submit(() -> reportHealth(topic, isStored)));
         }
+    }
+
+    private void reportHealth(String topic, boolean isStored) {
+        healthMonitor.setStorageWorking(topic, isStored, writers.containsKey(topic));
     }
 
     /** Passes updates to the writer of their topic, if it has one. {@link #flushChanged} triggers the write. */

@@ -34,7 +34,7 @@ public final class HealthMonitor {
     /** Local health score from which on this node is reported as slow: missed answers minus received ones. */
     private static final int SLOW_NODE_SCORE = 4;
 
-    /** Time for which a failure of the storage counts. An open topic retries sooner, and a closed one never. */
+    /** Time for which a failure of the storage counts after its topic was closed, which ends the retries. */
     private static final long STORAGE_FAULT_MILLIS = 60_000;
 
     private static final List<String> ALONE_REASONS = List.of("there is no other member");
@@ -63,7 +63,10 @@ public final class HealthMonitor {
     private boolean isLeaving;
     private boolean isHeapNearlyFull;
     private boolean isCertificateValid = true;
-    private long storageFaultEndMillis = Long.MIN_VALUE;
+
+    /** The time until which the last failure to store a topic counts, by the name of the topic. */
+    private final Map<String, Long> storageFaultEndMillis = new TreeMap<>();
+
     /** The reason for each topic that lacks room to become ready, by its name. */
     private final Map<String, String> incompleteTopics = new TreeMap<>();
 
@@ -107,14 +110,19 @@ public final class HealthMonitor {
         isCertificateValid = isValid;
     }
 
-    /** Sets whether durable topics can be stored, for the next check. */
-    public void setStorageWorking(boolean isWorking) {
+    /** Sets whether the last attempt to store a topic has succeeded, for the next check. */
+    public void setStorageWorking(String topic, boolean isWorking, boolean isOpen) {
         assert loop.isWithin();
-        storageFaultEndMillis = isWorking ? Long.MIN_VALUE : loop.now() + STORAGE_FAULT_MILLIS;
+        if (isWorking) {
+            storageFaultEndMillis.remove(topic);
+        } else {
+            storageFaultEndMillis.put(topic, isOpen ? Long.MAX_VALUE : loop.now() + STORAGE_FAULT_MILLIS);
+        }
     }
 
     private boolean isStorageWorking() {
-        return loop.now() >= storageFaultEndMillis;
+        storageFaultEndMillis.values().removeIf(endMillis -> loop.now() >= endMillis);
+        return storageFaultEndMillis.isEmpty();
     }
 
     /** Sets the limits that keep a topic from becoming ready, for the next check; none if it is ready or closed. */
