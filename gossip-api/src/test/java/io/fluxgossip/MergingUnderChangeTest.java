@@ -9,6 +9,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -263,6 +264,27 @@ class MergingUnderChangeTest {
             cluster.advance(LIMIT);
 
             assertThat(restored.elements("admins")).isEmpty();
+        }
+    }
+
+    @Test
+    void elementsThatMembersRenewInTurnLeaveRoomForNewOnes() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<SetTopic<String, String>> groups =
+                    cluster.topics(GROUPS.expiring(ofMinutes(5)).maxKeys(100));
+            List<Throwable> refusals = new ArrayList<>();
+
+            for (int write = 0; write < 600; write++) {
+                groups.get(write / 50 % 3).add("online", "user" + write % 50).subscribe(null, refusals::add);
+                if (write % 100 == 99) {
+                    groups.get(0).add("online", "guest" + write).subscribe(null, refusals::add);
+                }
+                cluster.advance(Duration.ofMillis(200));
+            }
+
+            assertThat(refusals).isEmpty();
+            assertThat(groups)
+                    .allSatisfy(group -> assertThat(group.elements("online")).hasSize(56));
         }
     }
 }

@@ -34,7 +34,7 @@ public record Capabilities(long bits) {
         return (bits & COLLECTS) != 0;
     }
 
-    /** Whether the member deletes its owned cells of merging topics when other cells replace them. */
+    /** Whether the member deletes its cells with an owner or a lifetime when other cells replace them. */
     public boolean deletesReplacedCells() {
         return (bits & DELETES_REPLACED_CELLS) != 0;
     }

@@ -50,11 +50,8 @@ public final class MergedTopic {
     /** The cells that other cells have made redundant, with the time at which that was noticed; oldest first. */
     private final Map<Entry, Long> redundantSinceMillis = new LinkedHashMap<>();
 
-    /**
-     * Owned cells of this node that are replaced, or older than the opening of the topic. The next cleanup deletes
-     * them.
-     */
-    private final Set<Entry> staleOwnedCells = new LinkedHashSet<>();
+    /** Cells that the next cleanup deletes: redundant ones, and owned ones from before the topic was opened. */
+    private final Set<Entry> staleOwnCells = new LinkedHashSet<>();
 
     /** The cells that {@link #load} has merged, until the topic is opened. */
     private List<Entry> loaded = List.of();
@@ -180,27 +177,33 @@ public final class MergedTopic {
             cleanup.onCellChanged(slot, cell, before.apply(slot.key()));
             boolean isOwnedValue = cell.isOwned() && !cell.isTombstone();
             if (isOwnedValue && writers.isEarlierOwnWriter(writer, cell.origin())) {
-                staleOwnedCells.add(cell);
+                staleOwnCells.add(cell);
             }
             for (Entry redundant : store.cellsOf(slot.key()).redundantCells(slot)) {
-                onRedundant(redundant);
+                if (!isDeletedByOtherNode(slot, redundant)) {
+                    redundantSinceMillis.putIfAbsent(redundant, writers.nowMillis());
+                }
             }
         });
         return store.takeChanges();
     }
 
     /**
-     * An owned cell has no lifetime that would end it on the members that never see what has replaced it. So it does
-     * not expire locally, but is deleted by its owner, if that is of a version that does so.
+     * Whether a redundant cell waits for a delete, which also reaches journals and absent members, instead of expiring
+     * locally. Its writer deletes it, if that is of a version that does so; {@link RegisterCleanup} if it has departed.
      */
-    private void onRedundant(Entry cell) {
-        if (!cell.isOwned() || !presence.deletesReplacedCells(cell.origin().life())) {
-            redundantSinceMillis.putIfAbsent(cell, writers.nowMillis());
+    private boolean isDeletedByOtherNode(Slot slot, Entry cell) {
+        boolean writerDeletes = presence.deletesReplacedCells(cell.origin().life());
+        if (cell.isOwned()) {
+            return writerDeletes;
         }
+        return settings.kind() != MergeKind.COUNTER
+                && (writerDeletes || writers.statusOf(Slot.writerOf(cell.key())) != WriterPresence.Status.PRESENT)
+                && store.registerOf(slot).isReplacedUntilItsEnd(cell);
     }
 
     private boolean isDeletedByThisNode(Entry cell) {
-        return cell.isOwned() && presence.mayWrite() && writers.isOwn(Slot.writerOf(cell.key()));
+        return cell.expires() && presence.mayWrite() && writers.isOwn(Slot.writerOf(cell.key()));
     }
 
     // Cleanup
@@ -224,10 +227,10 @@ public final class MergedTopic {
             return List.of();
         }
         List<PendingWrite> writes = new ArrayList<>(cleanup.collectWrites());
-        staleOwnedCells.stream()
+        staleOwnCells.stream()
                 .filter(cell -> replica != null && replica.holds(cell))
                 .forEach(cell -> writes.add(new PendingWrite(cell.key(), null)));
-        staleOwnedCells.clear();
+        staleOwnCells.clear();
         return writes;
     }
 
@@ -242,7 +245,7 @@ public final class MergedTopic {
                 .map(Map.Entry::getKey)
                 .toList();
         toExpire.forEach(redundantSinceMillis::remove);
-        toExpire.stream().filter(this::isDeletedByThisNode).forEach(staleOwnedCells::add);
+        toExpire.stream().filter(this::isDeletedByThisNode).forEach(staleOwnCells::add);
         return toExpire.stream().filter(cell -> !isDeletedByThisNode(cell)).toList();
     }
 

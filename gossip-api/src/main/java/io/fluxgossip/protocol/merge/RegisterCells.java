@@ -72,7 +72,9 @@ final class RegisterCells implements Cells {
         boolean replacesUntilEndOf(RegisterCell other) {
             Lease lease = Objects.requireNonNull(other.entry.lease());
             boolean lastsAsLong = !entry.isOwned() && !lease.owned() && !entry.isOverAt(lease.endMillis() - 1);
-            return lastsAsLong && CausalContext.of(context.stream()).covers(other.dot);
+            return lastsAsLong
+                    && context.stream()
+                            .anyMatch(dot -> dot.writer() == other.dot.writer() && dot.number() >= other.dot.number());
         }
 
         /** Tests every writer, so that the waiting times for them run together. */
@@ -147,18 +149,19 @@ final class RegisterCells implements Cells {
         return siblings.isEmpty() ? null : Packer.packList(siblings);
     }
 
-    /**
-     * Returns the replaced cells that must expire early: the cells that have replaced them may expire first, and
-     * without their contexts they would be visible again. Other replaced cells are removed by a delete, which also
-     * reaches journals and absent nodes; see {@link #deletableCells}.
-     */
+    /** Returns the replaced cells with a lifetime or an owner, which do not wait for {@link #deletableCells}. */
     @Override
     public List<Entry> redundantCells(Slot slot) {
         return cells.stream()
                 .filter(cell -> cell.entry.expires() && isReplaced(cell))
-                .filter(cell -> cells.stream().noneMatch(other -> other.replacesUntilEndOf(cell)))
                 .map(RegisterCell::entry)
                 .toList();
+    }
+
+    /** Whether a cell is replaced for the rest of its lifetime. Otherwise it returns when its replacement ends. */
+    boolean isReplacedUntilItsEnd(Entry expiring) {
+        RegisterCell cell = RegisterCell.decode(expiring, Objects.requireNonNull(expiring.value()));
+        return cells.stream().anyMatch(other -> other.replacesUntilEndOf(cell));
     }
 
     /**
