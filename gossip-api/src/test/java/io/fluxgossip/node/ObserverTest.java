@@ -36,6 +36,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -449,7 +450,8 @@ class ObserverTest {
             Topic<String, String> flags = cluster.topics(FLAGS).get(1);
             Topic<String, String> observed = observe(cluster, "o").topic(FLAGS);
             List<String> converged = new ArrayList<>();
-            observed.converged().subscribe(state -> converged.add(String.valueOf(state.get("k"))));
+            observed.converged()
+                    .subscribe(state -> Optional.ofNullable(state.get("k")).ifPresent(converged::add));
             cluster.advance(ofSeconds(5));
             cluster.cut(List.of("n2"), List.of("n1"));
             await(cluster, flags.put("k", "lost"));
@@ -460,7 +462,7 @@ class ObserverTest {
             await(cluster, cluster.node("n1").topic(FLAGS).put("k", "held"));
             cluster.advance(ofSeconds(30));
 
-            assertThat(converged).endsWith("held").doesNotContain("lost");
+            assertThat(converged).containsExactly("held");
         }
     }
 
@@ -480,6 +482,25 @@ class ObserverTest {
             cluster.advance(ofSeconds(10));
 
             assertThat(observed.keys()).isEmpty();
+        }
+    }
+
+    @Test
+    void anObserverThatChangesSidesReadsACountThatOnlyTheOtherSideHasAbsorbed() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            MergingSpec<CounterTopic<String>> spec = TopicSpec.counter("hits", Codec.utf8());
+            List<CounterTopic<String>> hits = cluster.topics(spec);
+            CounterTopic<String> observed = observe(cluster, "o").topic(spec);
+            await(cluster, hits.get(2).add("page", 3));
+            cluster.advance(ofSeconds(5));
+            cluster.cut(List.of("n1", "o"), List.of("n2", "n3"));
+            cluster.advance(ofSeconds(900));
+
+            cluster.heal();
+            cluster.cut(List.of("n1"), List.of("n2", "n3", "o"));
+            cluster.advance(ofSeconds(240));
+
+            assertThat(observed.get("page")).isEqualTo(3);
         }
     }
 }

@@ -423,6 +423,18 @@ final class KeyIndex {
                 .toList();
     }
 
+    /** Removes the tombstones of a history, dormant ones included. */
+    void discardTombstones(History history) {
+        List<Long> timestamps = new ArrayList<>();
+        history.forEachTimestampAfter(0, timestamps::add);
+        for (long timestamp : timestamps) {
+            Entry held = history.find(timestamp);
+            if (held == null || held.isTombstone()) {
+                discard(history, timestamp);
+            }
+        }
+    }
+
     /**
      * Purges the dormant tombstones up to a timestamp, and returns their number. If there were any, the GC watermark
      * rises to that timestamp.

@@ -236,10 +236,19 @@ public final class Replica implements Store {
         return history == null ? Optional.empty() : keyIndex.discard(history, version.timestamp());
     }
 
-    /** Removes the writes of an origin after a watermark, and forgets that they were received. */
+    /**
+     * Removes the writes of an origin after a watermark, and forgets that they were received. In a merging topic they
+     * may have made cells of other nodes expire, so those tombstones are removed too, and a repair fetches the cells.
+     */
     public List<Update> rewind(NodeId origin, long watermark) {
         History history = histories().get(origin);
-        return history == null ? List.of() : keyIndex.rewind(history, watermark);
+        List<Update> removed = history == null ? List.of() : keyIndex.rewind(history, watermark);
+        if (!removed.isEmpty() && capacity.hasReplacementTest()) {
+            List.copyOf(histories().values()).stream()
+                    .filter(other -> !other.origin().life().equals(writer.life()))
+                    .forEach(keyIndex::discardTombstones);
+        }
+        return removed;
     }
 
     // Origins
