@@ -318,7 +318,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     public void send(Message.Notice notice) {
         writeReadiness.write(
                 () -> write(notice),
-                notice instanceof Message.Push push && push.delta().entryCount() > 1);
+                notice instanceof Message.Push push ? push.delta().entryCount() : 0);
     }
 
     /** Runs on the event loop, so that messages keep their order and callers of the node do not encode them. */

@@ -27,6 +27,11 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
     /** Time between two pushes of a steady stream of updates, after a few that are sent at once. */
     private static final long PUSH_INTERVAL_NANOS = 200_000;
 
+    /** A large push shows a saturated writer, so its pause is longer: this much for each entry, up to the maximum. */
+    private static final long PAUSE_PER_ENTRY_NANOS = 8_000;
+
+    private static final long MAX_PAUSE_NANOS = 1_000_000;
+
     private static final int UNPACED_PUSHES = 8;
 
     private final Connection socket;
@@ -50,13 +55,16 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
     /**
      * Runs a write on the event loop, and then {@code onReady} as soon as the socket has room. Safe from any thread.
      *
-     * @param isPaced whether updates arrive faster than they are pushed, so that a pause may follow
+     * @param entries the number of pushed entries. If there are several, updates are waiting, and a pause may follow
      */
-    void write(Runnable action, boolean isPaced) {
+    void write(Runnable action, int entries) {
         loop.execute(() -> {
             action.run();
-            if (isPaced && !pushes.take(System.nanoTime())) {
-                pause();
+            long pauseNanos = Math.min(MAX_PAUSE_NANOS, entries * PAUSE_PER_ENTRY_NANOS);
+            if (pauseNanos > PUSH_INTERVAL_NANOS) {
+                pause(pauseNanos);
+            } else if (entries > 1 && !pushes.take(System.nanoTime())) {
+                pause(PUSH_INTERVAL_NANOS);
             } else {
                 awaitRoom();
             }
@@ -66,12 +74,11 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
     /**
      * A selector waits whole milliseconds: Netty 4.2 would spin instead, and 4.1 round up. So another thread times it.
      */
-    private void pause() {
+    private void pause(long nanos) {
         if (socket.channel() instanceof AbstractNioChannel) {
-            Schedulers.parallel()
-                    .schedule(() -> loop.execute(this::awaitRoom), PUSH_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+            Schedulers.parallel().schedule(() -> loop.execute(this::awaitRoom), nanos, TimeUnit.NANOSECONDS);
         } else {
-            Future<?> unused = loop.schedule(this::awaitRoom, PUSH_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+            Future<?> unused = loop.schedule(this::awaitRoom, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
