@@ -13,10 +13,12 @@ import io.fluxgossip.examples.page.Recorder;
 import io.fluxgossip.examples.page.Watch;
 import io.fluxgossip.model.Address;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,10 +39,10 @@ class PageInBrowserTest extends BrowserTest {
     private static final int BUSY_NODES = 30;
 
     /**
-     * Limit of the longest browser task. The goal is 200 ms on an idle machine; a freeze of one second is a defect on
-     * any machine.
+     * Limit of the processor time of a browser task; the goal is 200 ms. Its elapsed time would mostly measure the
+     * nodes and the other tests on the same machine.
      */
-    private static final int LONGEST_TASK_MILLIS = Integer.getInteger("gossip.longest.task", 1_000);
+    private static final int LONGEST_TASK_MILLIS = Integer.getInteger("gossip.longest.task", 750);
 
     private static final int BUSY_SECONDS = Integer.getInteger("gossip.busy.seconds", 8);
 
@@ -202,9 +204,8 @@ class PageInBrowserTest extends BrowserTest {
         server = DemoCommand.page(fleet, watch, new Address("127.0.0.1", 0));
         browserErrors.clear();
         page = visit(new Browser.NewContextOptions());
-        page.evaluate("() => { window.longest = 0; new PerformanceObserver(list => list.getEntries()"
-                + ".forEach(task => { window.longest = Math.max(window.longest, task.duration); }))"
-                + ".observe({ type: 'longtask' });"
+        browser.startTracing(page, new Browser.StartTracingOptions().setCategories(List.of("toplevel")));
+        page.evaluate("() => {"
                 + "document.addEventListener('click', event => { window.clicked = event.timeStamp; }, true);"
                 + "const wave = document.getElementById('wave');"
                 + "new MutationObserver(() => { if (wave.textContent.startsWith('colour')) {"
@@ -222,17 +223,27 @@ class PageInBrowserTest extends BrowserTest {
         long recorded = Files.size(file) - begun;
         click("write", "put");
         awaitText("wave", "colour = green, written by node-1");
+        recorder.close();
+        load.dispose();
+        long longestMillis = longestTaskMillis(browser.stopTracing());
         System.err.printf(
                 "busy page: click to wave %s ms, longest task %s ms, %d bytes recorded in %d s%n",
                 page.evaluate("() => Math.round(window.shown - window.clicked)"),
-                page.evaluate("() => window.longest"),
+                longestMillis,
                 recorded,
                 BUSY_SECONDS);
-        recorder.close();
-        load.dispose();
-        assertThat(Double.parseDouble(String.valueOf(page.evaluate("() => window.longest"))))
-                .isLessThan(LONGEST_TASK_MILLIS);
+        assertThat(longestMillis).isPositive().isLessThan(LONGEST_TASK_MILLIS);
         assertThat(begun + recorded * 600 / BUSY_SECONDS).isLessThan(MAX_RECORDED_BYTES);
+    }
+
+    /** Returns the most processor time that a task has taken on any thread. A trace has it in microseconds. */
+    private static long longestTaskMillis(byte[] trace) {
+        return Pattern.compile("\"tdur\":(\\d+)")
+                .matcher(new String(trace, StandardCharsets.UTF_8))
+                .results()
+                .mapToLong(task -> Long.parseLong(task.group(1)) / 1_000)
+                .max()
+                .orElseThrow();
     }
 
     @Test
