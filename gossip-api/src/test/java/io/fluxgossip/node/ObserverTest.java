@@ -1,6 +1,7 @@
 package io.fluxgossip.node;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -494,11 +495,11 @@ class ObserverTest {
             await(cluster, hits.get(2).add("page", 3));
             cluster.advance(ofSeconds(5));
             cluster.cut(List.of("n1", "o"), List.of("n2", "n3"));
-            cluster.advance(ofSeconds(900));
+            cluster.advance(ofMinutes(15));
 
             cluster.heal();
             cluster.cut(List.of("n1"), List.of("n2", "n3", "o"));
-            cluster.advance(ofSeconds(240));
+            cluster.advance(ofMinutes(4));
 
             assertThat(observed.get("page")).isEqualTo(3);
         }
