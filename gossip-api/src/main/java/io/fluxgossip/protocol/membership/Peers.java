@@ -96,13 +96,12 @@ public final class Peers {
         List<NodeId> remaining = new ArrayList<>();
         int index = 0;
         for (NodeId node : nodes) {
-            int order = -1;
-            while (order < 0 && index < excluded.size()) {
-                NodeId other = excluded.get(index);
-                order = other.equals(node) ? 0 : other.compareTo(node);
-                index += order <= 0 ? 1 : 0;
+            while (index < excluded.size() && excluded.get(index).compareTo(node) < 0) {
+                index++;
             }
-            if (order != 0) {
+            if (index < excluded.size() && excluded.get(index).equals(node)) {
+                index++;
+            } else {
                 remaining.add(node);
             }
         }
