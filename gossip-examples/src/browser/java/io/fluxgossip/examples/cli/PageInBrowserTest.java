@@ -42,7 +42,7 @@ class PageInBrowserTest extends BrowserTest {
      * Limit of the processor time of a browser task; the goal is 200 ms. Its elapsed time would mostly measure the
      * nodes and the other tests on the same machine.
      */
-    private static final int LONGEST_TASK_MILLIS = Integer.getInteger("gossip.longest.task", 750);
+    private static final int LONGEST_TASK_MILLIS = Integer.getInteger("gossip.longest.task", 500);
 
     private static final int BUSY_SECONDS = Integer.getInteger("gossip.busy.seconds", 8);
 
