@@ -28,7 +28,6 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 /**
  * Tests writes that arrive faster than the node can apply them. Another thread occupies the node's loop to cause this.
  */
-@Tag("slow")
 class OverloadTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -76,6 +75,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void aPlainLoopOfPutsIsSlowedDownAndNothingIsRefused() throws InterruptedException {
         CountDownLatch answered = new CountDownLatch(MANY);
         AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
@@ -91,6 +91,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void callerThatMayBlockWaitsBehindAFewHundredCalls() throws InterruptedException {
         AtomicInteger calls = new AtomicInteger();
         Thread producer = new Thread(() -> {
@@ -121,6 +122,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void putAllIsAcceptedWhileSinglePutsAreRefused() {
         CompletableFuture<?> accepted = Objects.requireNonNull(Mono.fromSupplier(() -> {
                     assertThat(write(new CountDownLatch(MANY))).isNotNull();

@@ -45,7 +45,6 @@ import reactor.core.publisher.Sinks;
 
 /** Checks that certificates and cluster keys can be replaced while nodes run, without lost writes or failed members. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces symbolic links, as Kubernetes does")
-@Tag("slow")
 class TlsRotationTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
