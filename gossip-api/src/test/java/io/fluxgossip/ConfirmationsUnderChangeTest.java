@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.access.Access;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Version;
@@ -417,6 +418,30 @@ class ConfirmationsUnderChangeTest {
             }
 
             assertThat(dials.get(15) - dials.get(5)).as("for exchanges").isLessThan(20);
+        }
+    }
+
+    @Test
+    void valueOfAForgottenOwnerIsFetchedAtItsReturnAndThenConfirmed() {
+        Detection forgetful = Detection.probing().withForgetAfter(Duration.ofMinutes(2));
+        try (SimulatedCluster pair = SimulatedCluster.of(2, 1, node -> node.detection(forgetful))) {
+            List<Topic<String, String>> online = pair.topics(
+                    TopicSpec.of("online", Codec.utf8(), Codec.utf8()).tombstoneTtl(Duration.ofMinutes(1)));
+            Version version =
+                    online.get(0).put("k", "v", Put.owned()).toFuture().join();
+            pair.runUntilConverged();
+            pair.partition("n1");
+            pair.advance(Duration.ofMinutes(5));
+            pair.heal();
+            pair.runUntil(() -> !pair.node("n2").currentMembers().isEmpty());
+
+            CompletableFuture<Boolean> isHeldWhenConfirmed = online.get(1)
+                    .await(version)
+                    .then(Mono.fromSupplier(() -> online.get(1).containsKey("k")))
+                    .toFuture();
+            pair.advance(ofMillis(10));
+
+            assertThat(isHeldWhenConfirmed).isCompletedWithValue(true);
         }
     }
 }

@@ -63,7 +63,7 @@ public final class HeldWrites {
         return order > 0 || (order == 0 && (write.ended() || !last.ended() || !mayHaveDropped(last.version())));
     }
 
-    /** Whether this write is held as a tombstone that may stand for an owned value which was dropped. */
+    /** Whether this write is a tombstone, even a purged one, that may stand for an owned value which was dropped. */
     public boolean mayHaveDropped(Version version) {
         History history = keyIndex.histories().listed().get(version.origin());
         long timestamp = version.timestamp();
@@ -71,7 +71,8 @@ public final class HeldWrites {
             return false;
         }
         Entry entry = history.find(timestamp);
-        return entry == null ? history.contains(timestamp) : entry.isTombstone() && entry.isOwned();
+        boolean mayBePurged = timestamp <= keyIndex.gcWatermark().timestamp();
+        return entry == null ? history.contains(timestamp) || mayBePurged : entry.isTombstone() && entry.isOwned();
     }
 
     /** Returns the version of the purged delete of a key; null if none is remembered. */

@@ -54,6 +54,11 @@ final class Histories {
      */
     private final Map<NodeId, Long> retired = new RecentMap<>(MAX_RETIRED);
 
+    /** The first dropped value of retired origins, so that their values are fetched if the owner returns. */
+    private final Map<NodeId, Long> firstDroppedOfRetired = new RecentMap<>(MAX_RETIRED);
+
+    private final boolean holdsValues;
+
     /** The newest origin by member id, for the most recent members that have begun more than one history. */
     private final Map<NodeId, NodeId> newestOriginByMember = new RecentMap<>(MAX_RETIRED);
 
@@ -75,7 +80,8 @@ final class Histories {
 
     private Consumer<NodeId> changeListener = origin -> {};
 
-    Histories(GcWatermark gcWatermark, RunningFingerprint fingerprint) {
+    Histories(GcWatermark gcWatermark, RunningFingerprint fingerprint, boolean holdsValues) {
+        this.holdsValues = holdsValues;
         this.gcWatermark = gcWatermark;
         this.fingerprint = fingerprint;
     }
@@ -119,7 +125,15 @@ final class Histories {
         }
         History empty = new History(origin, gcWatermark);
         empty.ranges().cover(0, retiredWatermark);
+        markDroppedFrom(firstDroppedOfRetired.get(origin), empty);
         return empty;
+    }
+
+    private static void markDroppedFrom(@Nullable Long timestamp, History history) {
+        if (timestamp != null && timestamp <= history.watermark()) {
+            history.markDropped(timestamp);
+            history.markDropped(history.watermark());
+        }
     }
 
     private History addToListed(NodeId origin) {
@@ -129,6 +143,7 @@ final class Histories {
         if (watermark != null) {
             cover(history, 0, watermark);
         }
+        markDroppedFrom(firstDroppedOfRetired.remove(origin), history);
         return history;
     }
 
@@ -203,6 +218,9 @@ final class Histories {
                 historiesWithRefusals--;
             } else {
                 retired.put(origin, history.watermark());
+                if (holdsValues && history.hasDroppedValues()) {
+                    firstDroppedOfRetired.put(origin, history.droppedAfter() + 1);
+                }
             }
         }
     }

@@ -63,7 +63,7 @@ final class KeyIndex {
      */
     KeyIndex(boolean comparesStates) {
         this.fingerprint = new RunningFingerprint(comparesStates);
-        this.histories = new Histories(gcWatermark, fingerprint);
+        this.histories = new Histories(gcWatermark, fingerprint, /* holdsValues= */ comparesStates);
     }
 
     EntryTable entries() {
