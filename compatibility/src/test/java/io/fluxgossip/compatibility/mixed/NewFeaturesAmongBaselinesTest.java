@@ -116,12 +116,13 @@ class NewFeaturesAmongBaselinesTest {
     @Test
     void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack() throws IOException {
         try (VersionLoader today = VersionLoader.ofThisBuild()) {
-            for (long seed = 0; seed < SEEDS; seed++) {
+            for (long seed = 0; seed < SEEDS + SEEDS / 5; seed++) {
                 try (Cluster cluster = new Cluster(seed)) {
                     IntStream.range(0, 20).forEach(row -> cluster.old.get(0).write("row" + row, "v"));
                     Map<String, Integer> running = new HashMap<>();
                     AtomicInteger most = new AtomicInteger();
-                    int instances = 1 + cluster.random.nextInt(3);
+                    // Among seven, candidates also pause between entries with many answers.
+                    int instances = seed < SEEDS ? 1 + cluster.random.nextInt(3) : 7;
                     cluster.wire.lose(seed % 2 * 0.1);
                     for (int step = 0; step < 3 * instances; step++) {
                         VersionLoader version = step / instances == 1 ? today : versions.get(3);
