@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,7 +35,10 @@ public final class FaultyNetwork {
 
     private final Scheduler timers = Schedulers.parallel();
     private final Set<Way> cuts = ConcurrentHashMap.newKeySet();
-    private final Map<Way, Sent> links = new ConcurrentSkipListMap<>();
+
+    /** The ends of open connections. Two nodes that dial each other at once have two connections for a moment. */
+    private final Map<Sent, Way> ends = new ConcurrentHashMap<>();
+
     private final Map<String, Sinks.Empty<Void>> paused = new ConcurrentHashMap<>();
 
     private volatile Duration latency = Duration.ZERO;
@@ -153,6 +156,8 @@ public final class FaultyNetwork {
 
     /** Returns both ends of all open connections. */
     public List<Link> links() {
+        Map<Way, Sent> links = new TreeMap<>();
+        ends.forEach((sent, way) -> links.put(way, sent));
         return links.entrySet().stream()
                 .map(link -> new Link(
                         link.getKey().from(),
@@ -198,12 +203,12 @@ public final class FaultyNetwork {
     /** A connection is up; returns its counters. */
     Sent up(Way way) {
         Sent sent = new Sent(new LongAdder(), new LongAdder());
-        links.put(way, sent);
+        ends.put(sent, way);
         return sent;
     }
 
     /** It is down; another one may be up in its place. */
     void down(Way way, Sent sent) {
-        links.remove(way, sent);
+        ends.remove(sent, way);
     }
 }
