@@ -47,6 +47,13 @@ class LedgerTest {
         assertCostsAsRecorded(50, events, List.of(Cuts.BREAKING));
     }
 
+    /** Among fewer nodes, nearly every node is connected to some neighbour of each lost member. */
+    @Tag("long")
+    @Test
+    void crashOfAThirdOf100NodesCostsAsRecorded() throws IOException {
+        assertCostsAsRecorded(100, List.of(Event.THIRD_CRASHES), List.of(Cuts.BREAKING));
+    }
+
     private static void assertCostsAsRecorded(int nodes, List<Event> events, List<Cuts> cuts) throws IOException {
         Ledger measured = new Ledger();
         Ledger.Run.all(events, cuts, List.of(1L)).forEach(run -> measured.putAll(Ledger.measure(run, nodes)));

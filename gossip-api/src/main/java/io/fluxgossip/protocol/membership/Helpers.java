@@ -20,6 +20,9 @@ final class Helpers {
      */
     private static final int MAX_ADDITIONAL = 32;
 
+    /** Number of neighbours that the last attempt asks for a member that may only dial out. */
+    private static final int LAST_NEIGHBOURS = 6;
+
     private final CoreContext context;
     private final Peers peers;
     private final KnownNodes nodes;
@@ -51,7 +54,7 @@ final class Helpers {
         if (row != null && row.reachedBy() != null && connected.remove(row.reachedBy())) {
             selected.add(row.reachedBy());
         }
-        List<NodeId> neighbours = new ArrayList<>(hasNeighbours(target) ? selection.neighboursOf(target) : List.of());
+        List<NodeId> neighbours = neighboursOf(target);
         if (!mayDialNeighbour || !Collections.disjoint(neighbours, connected)) {
             neighbours.retainAll(connected);
         }
@@ -86,11 +89,42 @@ final class Helpers {
         return connected;
     }
 
+    /**
+     * Selects neighbours of a target for the last attempt to reach it, connected ones first. One is enough, and none if
+     * a neighbour suspects it already. But if few nodes suspect it, or it has needed a helper before, it may only dial
+     * out. Some neighbours then cannot reach it: those that only dial out too, and those that are new.
+     *
+     * @param isConfirmed whether enough other nodes suspect the target
+     */
+    List<NodeId> selectLast(NodeId target, boolean isConfirmed) {
+        Row row = table.get(target);
+        if (row == null) {
+            return List.of();
+        }
+        List<NodeId> neighbours = neighboursOf(target);
+        boolean isAccusedByNeighbour = neighbours.removeAll(row.accusers());
+        boolean hasNeededHelper = row.reachedBy() != null && !target.equals(row.reachedBy());
+        boolean isDoubtful = hasNeededHelper || !isConfirmed;
+        int count = Math.min(neighbours.size(), isDoubtful ? LAST_NEIGHBOURS : isAccusedByNeighbour ? 0 : 1);
+        List<NodeId> connected = connectedExcept(target);
+        connected.retainAll(neighbours);
+        neighbours.removeAll(connected);
+        List<NodeId> selected = new ArrayList<>();
+        while (selected.size() < count) {
+            selected.add(removeRandom(connected.isEmpty() ? neighbours : connected));
+        }
+        return selected;
+    }
+
     /** Returns a connected member other than the target that is not suspected, or else one of the given helpers. */
     Optional<NodeId> selectWitness(NodeId target, Set<NodeId> selected) {
         List<NodeId> connected = connectedExcept(target);
         connected.removeIf(table::isSuspected);
         return connected.isEmpty() ? selected.stream().findFirst() : Optional.of(removeRandom(connected));
+    }
+
+    private List<NodeId> neighboursOf(NodeId target) {
+        return new ArrayList<>(hasNeighbours(target) ? selection.neighboursOf(target) : List.of());
     }
 
     private boolean hasNeighbours(NodeId target) {

@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -55,6 +56,9 @@ final class ProbeDetector {
     /** A sparing probe sends to its member at every attempt whose number is a multiple of this. */
     private static final int SPARING_PERIOD = 8;
 
+    /** While more probes run, as after the loss of a zone, only their last attempts dial helpers. */
+    private static final int FEW_PROBES = 8;
+
     /** Largest number of members that this node probes as a helper at the same time. */
     private static final int MAX_INDIRECT_TARGETS = 1_024;
 
@@ -98,6 +102,8 @@ final class ProbeDetector {
 
         /** Whether dialling the member has failed, so that only helpers can reach it. */
         boolean isUndiallable;
+
+        boolean hasAskedNeighbours;
 
         /** Number of attempts since the suspicion has timed out. */
         int triesAfterSuspicion;
@@ -328,7 +334,7 @@ final class ProbeDetector {
     /**
      * Makes the next attempt. A single message may simply have been lost, so helpers are used from the second attempt
      * on, or at once if the member cannot be dialled. A sparing probe uses them in its second and its last attempt, and
-     * an isolated node never.
+     * an isolated node never. The last attempt also asks neighbours of the member.
      */
     private void retry(NodeId peer, Probe probe) {
         probe.tries++;
@@ -341,7 +347,11 @@ final class ProbeDetector {
                 askHelpers(peer, probe);
             }
         } else if (!health.isIsolated() && (probe.attempts == 2 || isLastAttempt(probe))) {
-            askThrough(helpers.select(peer, isLastAttempt(probe)), peer);
+            askThrough(helpers.select(peer, /* mayDialNeighbour= */ false), peer);
+        }
+        if (isLastAttempt(probe) && !probe.hasAskedNeighbours && !health.isIsolated()) {
+            probe.hasAskedNeighbours = true;
+            askThrough(helpers.selectLast(peer, suspicions.isConfirmedByOthers(peer)), peer);
         }
         armTimeout(peer, probe);
     }
@@ -351,7 +361,8 @@ final class ProbeDetector {
      * this node is not the one that is cut off.
      */
     private void askHelpers(NodeId peer, Probe probe) {
-        Set<NodeId> selected = helpers.select(peer, /* mayDialNeighbour= */ probe.isUndiallable);
+        boolean mayDialNeighbour = probe.isUndiallable && probes.size() <= FEW_PROBES;
+        Set<NodeId> selected = helpers.select(peer, mayDialNeighbour);
         if (probe.refusedSinceMillis != null && probe.tries == INDIRECT_ONLY_TRIES) {
             selected.addAll(helpers.selectMany(peer));
         }
@@ -362,7 +373,7 @@ final class ProbeDetector {
         }
     }
 
-    private void askThrough(Set<NodeId> selected, NodeId target) {
+    private void askThrough(Collection<NodeId> selected, NodeId target) {
         selected.forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
     }
 
