@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.ConnectionRefusedException;
+import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.rsocket.wire.Frame;
@@ -316,9 +317,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
 
     @Override
     public void send(Message.Notice notice) {
-        writeReadiness.write(
-                () -> write(notice),
-                notice instanceof Message.Push push ? push.delta().entryCount() : 0);
+        writeReadiness.write(() -> write(notice), notice instanceof Message.Push push ? push.delta() : Delta.EMPTY);
     }
 
     /** Runs on the event loop, so that messages keep their order and callers of the node do not encode them. */

@@ -1,6 +1,6 @@
 package io.fluxgossip.rsocket;
 
-import io.fluxgossip.transport.TokenBucket;
+import io.fluxgossip.protocol.message.Delta;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
@@ -17,25 +17,15 @@ import reactor.netty.Connection;
  * Netty handler that lets the writers of a connection wait, in order, until the socket has room for more data. RSocket
  * reports that a frame was sent as soon as it is queued, so this class uses the writability of the channel.
  *
- * <p>Under load a connection pauses between pushes, so that each carries more updates and costs fewer system calls.
+ * <p>Under load a connection also waits for its {@link PushPauses}.
  *
  * <p>The queue is used only on the event loop of the socket. One writer is released per task of that loop, and never
  * within a notification of Netty, since writing during a flush would re-enter the flush.
  */
 final class WriteReadiness extends ChannelInboundHandlerAdapter {
 
-    /** Time between two pushes of a steady stream of updates, after a few that are sent at once. */
-    private static final long PUSH_INTERVAL_NANOS = 200_000;
-
-    /** A large push shows a saturated writer, so its pause is longer: this much for each entry, up to the maximum. */
-    private static final long PAUSE_PER_ENTRY_NANOS = 8_000;
-
-    private static final long MAX_PAUSE_NANOS = 1_000_000;
-
-    private static final int UNPACED_PUSHES = 8;
-
     private final Connection socket;
-    private final TokenBucket pushes = new TokenBucket(UNPACED_PUSHES, PUSH_INTERVAL_NANOS, System.nanoTime());
+    private final PushPauses pauses = new PushPauses(System.nanoTime());
 
     /** The event loop of the channel. It is stored here, since a closed channel may not return it. */
     private final EventLoop loop;
@@ -55,16 +45,14 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
     /**
      * Runs a write on the event loop, and then {@code onReady} as soon as the socket has room. Safe from any thread.
      *
-     * @param entries the number of pushed entries. If there are several, updates are waiting, and a pause may follow
+     * @param pushed the entries of a push, after which a pause may follow; empty for other messages
      */
-    void write(Runnable action, int entries) {
+    void write(Runnable action, Delta pushed) {
         loop.execute(() -> {
             action.run();
-            long pauseNanos = Math.min(MAX_PAUSE_NANOS, entries * PAUSE_PER_ENTRY_NANOS);
-            if (pauseNanos > PUSH_INTERVAL_NANOS) {
+            long pauseNanos = pauses.nanosAfter(pushed, System.nanoTime());
+            if (pauseNanos > 0) {
                 pause(pauseNanos);
-            } else if (entries > 1 && !pushes.take(System.nanoTime())) {
-                pause(PUSH_INTERVAL_NANOS);
             } else {
                 awaitRoom();
             }
