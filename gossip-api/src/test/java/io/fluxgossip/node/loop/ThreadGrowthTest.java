@@ -136,7 +136,7 @@ class ThreadGrowthTest {
         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Reports its start in a field, since semaphores and atomic variables use native code, which counts as blocked. */
+    /** Calls nothing, since native code counts as blocked. With BlockHound, even {@code onSpinWait} runs some. */
     private final class Computation implements Runnable {
 
         private volatile boolean hasBegun;
@@ -144,7 +144,6 @@ class ThreadGrowthTest {
         @Override
         public void run() {
             while (!hasEnded) {
-                Thread.onSpinWait();
                 hasBegun = true; // Only now, since a thread that links this code can count as blocked.
             }
         }
