@@ -220,10 +220,10 @@
                 <param>io.fluxgossip.simulator.PerPeerTest</param>
                 <param>io.fluxgossip.simulator.RightsTest</param>
                 <param>io.fluxgossip.simulator.TombstoneTest</param>
-                <param>io.fluxgossip.AwaitTest</param>
-                <param>io.fluxgossip.DurableTopicTest</param>
-                <param>io.fluxgossip.LeaveTopicTest</param>
-                <param>io.fluxgossip.WatchTest</param>
+                <param>io.fluxgossip.confirmations.AwaitTest</param>
+                <param>io.fluxgossip.topics.DurableTopicTest</param>
+                <param>io.fluxgossip.topics.LeaveTopicTest</param>
+                <param>io.fluxgossip.streams.WatchTest</param>
               </targetTests>
               <additionalClasspathElements>
                 <element>${maven.multiModuleProjectDirectory}/simulator/target/classes</element>

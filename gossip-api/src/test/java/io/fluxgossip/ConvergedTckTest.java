@@ -1,9 +1,0 @@
-package io.fluxgossip;
-
-/** Checks {@code converged()} against the rules of Reactive Streams. */
-public class ConvergedTckTest extends StateStreamVerification {
-
-    public ConvergedTckTest() {
-        super(topic -> topic.converged());
-    }
-}

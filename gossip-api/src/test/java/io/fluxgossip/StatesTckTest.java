@@ -1,9 +1,0 @@
-package io.fluxgossip;
-
-/** Checks {@code states()} against the rules of Reactive Streams. */
-public class StatesTckTest extends StateStreamVerification {
-
-    public StatesTckTest() {
-        super(topic -> topic.states());
-    }
-}

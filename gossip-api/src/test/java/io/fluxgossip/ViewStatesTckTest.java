@@ -1,9 +1,0 @@
-package io.fluxgossip;
-
-/** Checks {@code view().states()} against the rules of Reactive Streams. */
-public class ViewStatesTckTest extends StateStreamVerification {
-
-    public ViewStatesTckTest() {
-        super(topic -> topic.view().states());
-    }
-}

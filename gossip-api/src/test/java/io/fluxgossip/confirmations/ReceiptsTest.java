@@ -1,0 +1,157 @@
+package io.fluxgossip.confirmations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Explanation;
+import io.fluxgossip.Held;
+import io.fluxgossip.NotHeldException;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.model.Rights;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code whenHeldBy} and {@code explain}: which members hold a write, and why the others do not. */
+class ReceiptsTest {
+
+    private static final Duration WITHIN = Duration.ofSeconds(10);
+
+    private static final TopicSpec<String, String> SPEC =
+            TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).mode(Mode.sync());
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(5, 7);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static Version put(Topic<String, String> topic, String key) {
+        return Objects.requireNonNull(topic.put(key, "v").block());
+    }
+
+    private Held held(Topic<String, String> topic, Version version, Ack wanted) {
+        CompletableFuture<Held> held = topic.whenHeldBy(version, wanted, WITHIN).toFuture();
+        cluster.runUntil(held::isDone);
+        return held.join();
+    }
+
+    private Held notHeld(Topic<String, String> topic, Version version, Ack wanted) {
+        CompletableFuture<Held> held = topic.whenHeldBy(version, wanted, WITHIN).toFuture();
+        cluster.runUntil(held::isDone);
+        Held[] why = new Held[1];
+        assertThatThrownBy(held::join)
+                .isInstanceOf(CompletionException.class)
+                .cause()
+                .isInstanceOfSatisfying(NotHeldException.class, failure -> why[0] = failure.held());
+        return why[0];
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void allHoldAWriteInBothModes(boolean sync) {
+        Mode mode = sync ? Mode.sync() : Mode.async(Duration.ofSeconds(1));
+        List<Topic<String, String>> topics = cluster.topics(SPEC.mode(mode));
+        cluster.runUntilConverged();
+        Version version = put(topics.get(0), "k");
+        Held held = held(topics.get(0), version, Ack.all());
+        assertThat(held.by()).containsExactlyInAnyOrder("n1", "n2", "n3", "n4", "n5");
+        assertThat(held.missing()).isEmpty();
+        assertThat(topics).allMatch(topic -> topic.containsKey("k"));
+        assertThat(held(topics.get(2), version, Ack.all()).by())
+                .as("asked elsewhere")
+                .hasSize(5);
+    }
+
+    @Test
+    void partitionedMembersAreMissingButMajorityConfirms() {
+        List<Topic<String, String>> topics = cluster.topics(SPEC);
+        cluster.runUntilConverged();
+        cluster.partition("n4", "n5");
+        Version version = put(topics.get(0), "k");
+        assertThat(held(topics.get(0), version, Ack.majority()).by()).contains("n1");
+        assertThat(held(topics.get(0), version, Ack.of(3)).by()).isEqualTo(Set.of("n1", "n2", "n3"));
+        Held held = notHeld(topics.get(0), version, Ack.all());
+        assertThat(held.missing()).containsOnlyKeys("n4", "n5");
+        assertThat(topics.get(0).get("k")).as("it stays written").isEqualTo("v");
+    }
+
+    @Test
+    void refusalByFullMemberIsReportedWithoutWaitingForTimeout() {
+        List<Topic<String, String>> topics = new ArrayList<>();
+        cluster.nodes().forEach(node -> topics.add(node.topic(node.id().name().equals("n2") ? SPEC.maxKeys(1) : SPEC)));
+        cluster.runUntilConverged();
+        topics.get(0).put("first", "v").block();
+        cluster.runUntilConverged();
+        Version version = put(topics.get(0), "second");
+        Held held = notHeld(topics.get(0), version, Ack.all());
+        assertThat(held.missing()).isEqualTo(Map.of("n2", Receipt.FULL));
+        assertThat(held.took()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void explanationReportsReceiptOfEachMember() {
+        List<Topic<String, String>> topics = new ArrayList<>();
+        cluster.nodes().stream().limit(4).forEach(node -> topics.add(node.topic(SPEC)));
+        cluster.advance(Duration.ofSeconds(30));
+        cluster.partition("n4");
+        Version version = put(topics.get(0), "k");
+        List<Explanation> explanations = new ArrayList<>();
+        topics.get(0).explain(version).subscribe(explanations::add);
+        cluster.advance(Duration.ofMillis(1_100));
+        assertThat(explanations.get(0).members())
+                .extracting(Explanation.Holder::name, Explanation.Holder::receipt)
+                .extracting(Object::toString)
+                .containsExactly("(\"n2\", HELD)", "(\"n3\", HELD)", "(\"n4\", NO_ANSWER)", "(\"n5\", NOT_OPEN)");
+        cluster.runUntil(
+                () -> explanations.get(explanations.size() - 1).members().get(2).receipt() == Receipt.GONE);
+        assertThat(explanations)
+                .extracting(one -> one.members().get(2).receipt())
+                .contains(Receipt.SUSPECTED);
+    }
+
+    @Test
+    void explanationWithoutReadRightReportsForbidden() {
+        Rights without = Rights.ALL.with("flags", (node, name) -> Rights.Access.NONE);
+        try (SimulatedCluster guarded = SimulatedCluster.of(2, 7, spec -> spec.rights(without))) {
+            List<Topic<String, String>> topics = guarded.topics(SPEC);
+            guarded.advance(Duration.ofSeconds(10));
+            Version version = put(topics.get(0), "k");
+            List<Explanation> explanations = new ArrayList<>();
+            topics.get(0).explain(version).subscribe(explanations::add);
+            guarded.advance(Duration.ofSeconds(2));
+            assertThat(explanations.get(0).members().get(0).receipt()).isEqualTo(Receipt.FORBIDDEN);
+        }
+    }
+
+    @Test
+    void explanationCompletesOnceAllMembersHoldWrite() {
+        List<Topic<String, String>> topics = cluster.topics(SPEC.mode(Mode.async(Duration.ofSeconds(1))));
+        cluster.runUntilConverged();
+        Version version = put(topics.get(0), "k");
+        CompletableFuture<Explanation> last =
+                topics.get(0).explain(version).last().toFuture();
+        CompletableFuture<Explanation> first =
+                topics.get(0).explain(version).next().toFuture();
+        cluster.runUntil(last::isDone);
+        assertThat(last.join().isHeldByAll()).isTrue();
+        assertThat(first.join().members()).hasSize(4);
+    }
+}

@@ -1,0 +1,91 @@
+package io.fluxgossip.diagnostics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.CodecException;
+import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Checks that error messages and health reasons name what has to be fixed. */
+class ReadableErrorsTest {
+
+    private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
+
+    /** A value. */
+    record Flag(boolean on) {}
+
+    private static TopicSpec<String, Flag> flags() {
+        return TopicSpec.of(
+                "flags", Codec.utf8(), Codec.json(JsonMapper.builder().build(), Flag.class));
+    }
+
+    @Test
+    void errorForSpecsWithDifferentMappersNamesTheMapper() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            GossipNode node = cluster.node("n1");
+            node.topic(flags());
+            assertThatThrownBy(() -> node.topic(flags()))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("the codec of the values, or its mapper");
+        }
+    }
+
+    private static Throwable failureOfImport(TopicSpec<String, String> spec, String bad) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> topic = cluster.node("n1").topic(spec);
+            AtomicReference<Throwable> failure = new AtomicReference<>();
+            topic.putAll(Flux.range(0, 1_000).map(i -> Map.entry("article-" + i, i == 500 ? bad : "x")))
+                    .subscribe(null, failure::set);
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(topic.containsKey("article-499")).isTrue();
+            return Objects.requireNonNull(failure.get(), "the import fails");
+        }
+    }
+
+    @Test
+    void anImportNamesTheEntryThatWasRefused() {
+        assertThat(failureOfImport(SPEC.maxEntryBytes(100), "x".repeat(200)))
+                .isInstanceOf(WriteRefusedException.class)
+                .hasMessageContainingAll("article-500", "maxEntryBytes")
+                .hasMessageNotContaining("nothing was written");
+    }
+
+    @Test
+    void anImportNamesTheEntryThatCannotBeEncoded() {
+        assertThat(failureOfImport(SPEC, "half a pair: \uD800"))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("article-500");
+    }
+
+    private static Health withAFullDisk(int nodes) {
+        MemoryStorage storage = new MemoryStorage(1);
+        try (SimulatedCluster cluster = SimulatedCluster.of(nodes, 1, node -> node.storage(storage))) {
+            Topic<String, String> topic = cluster.topics(SPEC.durable()).get(0);
+            storage.full("n1", true);
+            topic.put("k", "v").subscribe();
+            cluster.advance(Duration.ofMinutes(10));
+            return cluster.node("n1").currentHealth();
+        }
+    }
+
+    @Test
+    void aFullDiskIsReportedAlsoByANodeThatIsAlone() {
+        assertThat(withAFullDisk(2).state()).isEqualTo(Health.State.DEGRADED);
+        assertThat(withAFullDisk(1).state()).isEqualTo(Health.State.DEGRADED);
+        assertThat(withAFullDisk(1).reasons()).singleElement().asString().contains("storage");
+    }
+}

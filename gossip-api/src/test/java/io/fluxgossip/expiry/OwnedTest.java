@@ -1,0 +1,97 @@
+package io.fluxgossip.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Change;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Put;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks that owned entries expire on all nodes when their owner is gone, without a delete message. */
+class OwnedTest {
+
+    private static final TopicSpec<String, String> SPEC =
+            TopicSpec.of("presence", Codec.utf8(), Codec.utf8()).mode(Mode.sync());
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(4, 3);
+    private final List<Topic<String, String>> topics = cluster.topics(SPEC);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void put(int node, String key, Put how) {
+        topics.get(node).put(key, "of n" + (node + 1), how).block();
+        cluster.runUntilConverged();
+    }
+
+    @Test
+    void ownerFailureRemovesOwnedEntriesAndKeepsPlainOnes() {
+        put(3, "plain", Put.plain());
+        put(3, "owned", Put.owned());
+        List<Change<String, String>> changes = new ArrayList<>();
+        topics.get(0).changes().subscribe(changes::add);
+        cluster.crash("n4");
+        cluster.runUntil(() -> topics.subList(0, 3).stream().noneMatch(topic -> topic.containsKey("owned")));
+        for (Topic<String, String> topic : topics.subList(0, 3)) {
+            assertThat(topic.snapshot()).containsOnlyKeys("plain");
+            assertThat(topic.size()).isEqualTo(1);
+        }
+        assertThat(changes.get(changes.size() - 1))
+                .isInstanceOfSatisfying(
+                        Change.Removed.class, gone -> assertThat(gone.cause()).isEqualTo(Change.Cause.OWNER_GONE));
+    }
+
+    @Test
+    void ownedEntryReturnsAfterPartitionOfOwnerHeals() {
+        put(3, "owned", Put.owned());
+        cluster.partition("n4");
+        cluster.runUntil(() -> !topics.get(0).containsKey("owned"));
+        assertThat(topics.get(3).get("owned")).isEqualTo("of n4");
+        cluster.heal();
+        cluster.runUntil(() -> topics.stream().allMatch(topic -> topic.containsKey("owned")));
+    }
+
+    @Test
+    void restartedNodeDoesNotInheritOwnedEntries() {
+        put(3, "owned", Put.owned());
+        cluster.crash("n4");
+        Topic<String, String> again = cluster.restart("n4").topic(SPEC);
+        cluster.runUntilConverged();
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(topics.get(0).containsKey("owned")).isFalse();
+        assertThat(again.containsKey("owned")).isFalse();
+        again.put("owned", "anew", Put.owned()).block();
+        cluster.runUntilConverged();
+        assertThat(topics.get(0).get("owned")).isEqualTo("anew");
+    }
+
+    @Test
+    void lateJoinerDoesNotShowEntryOfFailedOwner() {
+        put(3, "owned", Put.owned());
+        cluster.crash("n4");
+        cluster.runUntil(() -> !topics.get(0).containsKey("owned"));
+        cluster.crash("n3");
+        Topic<String, String> late = cluster.restart("n3").topic(SPEC);
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(late.containsKey("owned")).isFalse();
+    }
+
+    @Test
+    void plainOverwriteOfOwnedKeySurvivesOwnerCrash() {
+        put(3, "owned", Put.owned());
+        put(0, "owned", Put.plain());
+        cluster.crash("n4");
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(topics.get(1).get("owned")).isEqualTo("of n1");
+    }
+}

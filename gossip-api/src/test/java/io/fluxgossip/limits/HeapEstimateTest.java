@@ -1,0 +1,181 @@
+package io.fluxgossip.limits;
+
+import static java.time.Duration.ofHours;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Change;
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.MergingSpec;
+import io.fluxgossip.Put;
+import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.SetTopic;
+import io.fluxgossip.SiblingsTopic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestNodes;
+import io.fluxgossip.node.event.TopicDelegate;
+import io.fluxgossip.node.topic.LocalTopic;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The heap budget counts within 20 % of the heap that each kind of topic really takes, with and without a subscriber.
+ * Each collector is measured in a process of its own.
+ */
+@Tag("long")
+class HeapEstimateTest {
+
+    private static final int SMALL_VALUES = 20_000;
+
+    /** Total size of the large values of one measurement. It must be many times a page of ZGC, which has 2 MB. */
+    private static final int LARGE_KILOBYTES = 24_000;
+
+    private static final int WARM_UP_VALUES = 1_000;
+
+    /** The replica of the last measurement, which threads may refer to for a moment after its node is closed. */
+    private static WeakReference<Object> previous = new WeakReference<>(null);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Serial", "G1", "Z"})
+    void estimateIsWithinAFifthOfTheRealHeap(String collector) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process process = new ProcessBuilder(
+                        java,
+                        "-Xmx256m",
+                        "-XX:+Use" + collector + "GC",
+                        "-XX:MarkSweepDeadRatio=0",
+                        "-XX:-UseTLAB",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        getClass().getName())
+                .redirectErrorStream(true)
+                .start();
+        List<String> lines = process.inputReader()
+                .lines()
+                .filter(line -> line.startsWith("ratio"))
+                .toList();
+        lines.forEach(line -> System.err.println(collector + " " + line));
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(lines)
+                .hasSize(23)
+                .allSatisfy(line -> assertThat(Integer.parseInt(line.split(" ", -1)[1]))
+                        .as(line)
+                        .isBetween(80, 120));
+    }
+
+    public static void main(String[] arguments) {
+        TopicSpec<String, String> spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
+        String text = "v".repeat(500);
+        measure("warm-up", WARM_UP_VALUES, node -> node.topic(spec), (topic, i) -> topic.put("k" + i, "v"));
+        measure("plain", SMALL_VALUES, node -> node.topic(spec), (topic, i) -> topic.put("user-" + i, "v"));
+        measure(
+                "expiring",
+                SMALL_VALUES,
+                node -> node.topic(spec),
+                (topic, i) -> topic.put("user-" + i, "v", Put.expiring(ofHours(1))));
+        measure(
+                "owned",
+                SMALL_VALUES,
+                node -> node.topic(spec),
+                (topic, i) -> topic.put("user-" + i, text, Put.owned()));
+        for (int kilobytes : List.of(200, 530, 900)) {
+            measure(
+                    kilobytes + "kB",
+                    LARGE_KILOBYTES / kilobytes,
+                    node -> node.topic(spec.maxEntryBytes(950_000)),
+                    (topic, i) -> topic.put("k" + i, "v".repeat(kilobytes * 1_000)));
+        }
+        measure(
+                "counters",
+                SMALL_VALUES,
+                node -> node.topic(TopicSpec.counter("t", Codec.utf8())),
+                (topic, i) -> topic.add("user-" + i, 1));
+        MergingSpec<SetTopic<String, String>> sets = TopicSpec.set("t", Codec.utf8(), Codec.utf8());
+        measure("small-sets", SMALL_VALUES, node -> node.topic(sets), (topic, i) -> topic.add("user-" + i, "v"));
+        measure(
+                "large-sets",
+                SMALL_VALUES,
+                node -> node.topic(sets),
+                (topic, i) -> topic.add("room-" + i % 200, "user-" + i));
+        MergingSpec<SiblingsTopic<String, String>> siblings = TopicSpec.siblings("t", Codec.utf8(), Codec.utf8());
+        measure("siblings", SMALL_VALUES, node -> node.topic(siblings), (topic, i) -> topic.put("user-" + i, "v"));
+        measure(
+                "long-siblings",
+                SMALL_VALUES,
+                node -> node.topic(siblings),
+                (topic, i) -> topic.put("user-" + i, text));
+        measure(
+                "events",
+                SMALL_VALUES,
+                node -> node.topic(TopicSpec.events("t", Codec.utf8())),
+                (topic, i) -> topic.publish("v"));
+    }
+
+    /** Prints the estimate in percent of the real heap, before and after a subscriber has received all values. */
+    private static <T extends ReplicatedTopic> void measure(
+            String kind, int count, Function<GossipNode, T> open, BiFunction<T, Integer, Mono<?>> write) {
+        for (int attempt = 0; attempt < 100 && previous.get() != null; attempt++) {
+            System.gc();
+        }
+        try (GossipNode node = TestNodes.start(Schedulers.boundedElastic())) {
+            T topic = open.apply(node);
+            LongSupplier heap = count < WARM_UP_VALUES ? HeapEstimateTest::usedHeap : HeapEstimateTest::liveBytes;
+            long before = heap.getAsLong();
+            IntStream.range(0, count).forEach(i -> write.apply(topic, i).block());
+            LocalTopic<?, ?> local =
+                    (LocalTopic<?, ?>) (topic instanceof TopicDelegate delegate ? delegate.topic() : topic);
+            previous = new WeakReference<>(local.replica());
+            long estimate = local.replica().capacity().occupancy().heapBytes();
+            String label = kind.equals("warm-up") ? "ignored " : "ratio ";
+            System.out.println(label + 100 * estimate / (heap.getAsLong() - before) + " % " + kind);
+            if (topic instanceof ReadableTopic<?, ?> readable) {
+                CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+                readable.changes().ofType(Change.CaughtUp.class).subscribe(marker -> caughtUp.complete(null));
+                caughtUp.join();
+                System.out.println(
+                        label + 100 * estimate / (heap.getAsLong() - before) + " % " + kind + ", subscribed");
+            }
+        }
+    }
+
+    /**
+     * Returns the size of all live objects. The used heap is too coarse for small ones, since ZGC counts whole pages.
+     */
+    private static long liveBytes() {
+        try {
+            Object histogram = ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {null},
+                            new String[] {String[].class.getName()});
+            String total = histogram.toString().strip();
+            return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
+        } catch (JMException unavailable) {
+            throw new IllegalStateException(unavailable);
+        }
+    }
+
+    private static long usedHeap() {
+        System.gc();
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+}

@@ -1,0 +1,142 @@
+package io.fluxgossip.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.NodeSpecInternals;
+import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.TestNodes;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.OverloadedException;
+import io.fluxgossip.node.Engine;
+import io.fluxgossip.node.journal.OpenedJournal;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/**
+ * Tests writes that arrive faster than the node can apply them. Another thread occupies the node's loop to cause this.
+ */
+class OverloadTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int MANY = 200_000;
+
+    private final Engine engine = new Engine(
+            NodeSpecInternals.settings(
+                    NodeSpec.of("test", "n").timers(VirtualTimeScheduler.create()), new NodeId("n", 1), 1 << 20),
+            OpenedJournal.NONE);
+    private final Topic<String, String> topic = engine.topics().open(TestNodes.SPEC);
+    private final CountDownLatch free = new CountDownLatch(1);
+
+    @BeforeEach
+    void occupyTheLoop() throws InterruptedException {
+        CountDownLatch taken = new CountDownLatch(1);
+        new Thread(() -> engine.loop().run(() -> {
+                    taken.countDown();
+                    awaitQuietly(free);
+                }))
+                .start();
+        taken.await();
+    }
+
+    @AfterEach
+    void release() {
+        free.countDown();
+    }
+
+    private static void awaitQuietly(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the first refusal. */
+    private @Nullable Throwable write(CountDownLatch answered) {
+        AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
+        for (int i = 0; i < MANY; i++) {
+            topic.put("k" + i % 100, "v")
+                    .doFinally(end -> answered.countDown())
+                    .subscribe(null, failure -> refusal.compareAndSet(null, failure));
+        }
+        return refusal.get();
+    }
+
+    @Test
+    @Tag("slow")
+    void aPlainLoopOfPutsIsSlowedDownAndNothingIsRefused() throws InterruptedException {
+        CountDownLatch answered = new CountDownLatch(MANY);
+        AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
+        Thread producer = new Thread(() -> refusal.set(write(answered)));
+        producer.start();
+        while (producer.getState() != Thread.State.WAITING && producer.isAlive()) {
+            Thread.onSpinWait();
+        }
+        free.countDown();
+        producer.join(LIMIT.toMillis());
+        answered.await();
+        assertThat(refusal.get()).isNull();
+    }
+
+    @Test
+    @Tag("slow")
+    void callerThatMayBlockWaitsBehindAFewHundredCalls() throws InterruptedException {
+        AtomicInteger calls = new AtomicInteger();
+        Thread producer = new Thread(() -> {
+            while (calls.incrementAndGet() < 10_000) {
+                topic.put("k", "v").subscribe();
+            }
+        });
+        producer.start();
+        while (producer.isAlive() && !(LockSupport.getBlocker(producer) instanceof AbstractQueuedSynchronizer)) {
+            Thread.onSpinWait();
+        }
+        int queued = calls.get();
+        free.countDown();
+        producer.join(LIMIT.toMillis());
+
+        assertThat(queued).isLessThanOrEqualTo(256);
+        assertThat(calls).hasValue(10_000);
+    }
+
+    @Test
+    void nonBlockingThreadGetsOverloadedExceptionThatSuggestsPutAll() {
+        Mono<Throwable> refusal = Mono.fromSupplier(() -> write(new CountDownLatch(MANY)));
+        StepVerifier.create(refusal.subscribeOn(Schedulers.parallel()))
+                .expectNextMatches(failure -> failure instanceof OverloadedException
+                        && String.valueOf(failure.getMessage()).contains("putAll"))
+                .expectComplete()
+                .verify(LIMIT);
+    }
+
+    @Test
+    @Tag("slow")
+    void putAllIsAcceptedWhileSinglePutsAreRefused() {
+        CompletableFuture<?> accepted = Objects.requireNonNull(Mono.fromSupplier(() -> {
+                    assertThat(write(new CountDownLatch(MANY))).isNotNull();
+                    return topic.putAll(Map.of("accepted", "v")).toFuture();
+                })
+                .subscribeOn(Schedulers.parallel())
+                .block(LIMIT));
+        free.countDown();
+        assertThat(accepted).succeedsWithin(LIMIT);
+        assertThat(topic.get("accepted")).isEqualTo("v");
+    }
+}

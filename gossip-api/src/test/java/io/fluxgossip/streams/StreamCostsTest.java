@@ -1,0 +1,167 @@
+package io.fluxgossip.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.fluxgossip.Change;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.NoNetwork;
+import io.fluxgossip.fixtures.SteppedScheduler;
+import io.fluxgossip.fixtures.TestNodes;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.node.loop.Deliveries;
+import io.fluxgossip.node.loop.Delivery;
+import io.fluxgossip.node.stream.ChangeLog;
+import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.node.stream.PartialLogs;
+import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.table.TrieSnapshot;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.AbstractSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.CoreSubscriber;
+
+/**
+ * Measures what subscribers cost a writer, in bytes allocated by the writing thread, which do not depend on machine
+ * load.
+ */
+class StreamCostsTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    private final GossipNode node =
+            NodeSpec.of("test", "n").start(new NoNetwork()).blockOptional(LIMIT).orElseThrow();
+    private final Topic<String, String> topic = node.topic(TestNodes.SPEC);
+
+    @AfterEach
+    void close() {
+        node.dispose();
+    }
+
+    /** Returns the bytes allocated per put, after a warm-up that loads all classes. */
+    private long bytesPerPut() {
+        puts(2_000);
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        puts(2_000);
+        return (THREADS.getCurrentThreadAllocatedBytes() - before) / 2_000;
+    }
+
+    private void puts(int count) {
+        for (int i = 0; i < count; i++) {
+            topic.put("k" + i % 100, "v").block(LIMIT);
+        }
+    }
+
+    @Test
+    void aThousandSubscribersOfChangesCostTheWriterLittle() throws InterruptedException {
+        CountDownLatch caughtUp = new CountDownLatch(1_000);
+        for (int i = 0; i < 1_000; i++) {
+            topic.changes()
+                    .filter(change -> change instanceof Change.CaughtUp)
+                    .subscribe(change -> caughtUp.countDown());
+        }
+        assertThat(caughtUp.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(bytesPerPut()).isLessThan(5_000);
+    }
+
+    @Test
+    void subscribersOfOtherKeysCostAWriteNothing() {
+        long alone = bytesPerPut();
+        int subscribers = 10_000;
+        for (int i = 0; i < subscribers; i++) {
+            topic.value("other" + i).subscribe();
+        }
+        assertThat(bytesPerPut()).as("not a byte for each").isLessThan(alone + subscribers);
+    }
+
+    @Test
+    void watchersOfOtherPrefixesCostAWriteNothing() {
+        long alone = bytesPerPut();
+        int watchers = 1_000;
+        for (int i = 0; i < watchers; i++) {
+            topic.changes(Watch.prefix("other/" + i % 10)).subscribe();
+        }
+        assertThat(bytesPerPut()).as("not a byte for each").isLessThan(alone + watchers);
+    }
+
+    /** A set of one key that counts calls of {@code contains}. */
+    private static final class CountingKeySet extends AbstractSet<Bytes> {
+        private final Bytes key;
+        private final AtomicInteger containsCalls;
+
+        CountingKeySet(Bytes key, AtomicInteger containsCalls) {
+            this.key = key;
+            this.containsCalls = containsCalls;
+        }
+
+        @Override
+        public boolean contains(Object other) {
+            containsCalls.incrementAndGet();
+            return key.equals(other);
+        }
+
+        @Override
+        public Iterator<Bytes> iterator() {
+            return Set.of(key).iterator();
+        }
+
+        @Override
+        public int size() {
+            return 1;
+        }
+    }
+
+    @Test
+    void watchersAreFoundByTheirKey() {
+        AtomicInteger containsCalls = new AtomicInteger();
+        AtomicInteger reads = new AtomicInteger();
+        SteppedScheduler steps = new SteppedScheduler();
+        ChangeLog.Reader<Bytes, Entry> store = key -> {
+            reads.incrementAndGet();
+            return null;
+        };
+        Delivery delivery = Deliveries.on(steps, steps);
+        ChangeLog.Source<Bytes, Entry> source =
+                new ChangeLog.Source<>(store, Entry::isShown, () -> TrieSnapshot.of(Stream.<Entry>empty(), Entry::key));
+        PartialLogs logs = new PartialLogs(part -> new ChangeLog<>(source, delivery, delivery::runInLoop));
+        for (int i = 0; i < 1_000; i++) {
+            PartialLogs.Part part = new PartialLogs.Part.Keys(new CountingKeySet(Bytes.utf8("k" + i), containsCalls));
+            logs.<String>flux(
+                            part, log -> log.subscribers().flux(subscriber -> new SilentSubscription(subscriber, log)))
+                    .subscribe();
+        }
+        steps.runAll();
+        int before = reads.get();
+        logs.append(new Update(Bytes.utf8("k7"), null, null, false));
+        steps.runAll();
+        assertThat(reads.get() - before).isEqualTo(1);
+        assertThat(containsCalls).hasValue(0);
+    }
+
+    /** A subscription that emits no events. */
+    private static final class SilentSubscription extends KeyedSubscription<Bytes, Entry, String> {
+        SilentSubscription(CoreSubscriber<? super String> subscriber, ChangeLog<Bytes, Entry> log) {
+            super(subscriber, log, /* updatesOnly= */ false);
+        }
+
+        @Override
+        @Nullable
+        public String toElement(Bytes key, @Nullable Entry before, @Nullable Entry now) {
+            return null;
+        }
+    }
+}
