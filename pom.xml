@@ -488,17 +488,8 @@
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <showDeprecation>true</showDeprecation>
-            <compilerArgs>
-              <arg>-Werror</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-            </compilerArgs>
+            <showWarnings>false</showWarnings>
+            <!-- Only the profile `lint` enables these. Without a path, javac would run all processors of the class path. -->
             <annotationProcessorPaths>
               <path>
                 <groupId>com.google.errorprone</groupId>
@@ -702,14 +693,12 @@
       </properties>
     </profile>
 
-    <!-- `mvn verify -DskipLint` compiles without Error Prone and NullAway, which take most of the compiler's time. -->
+    <!--
+      `mvn clean test-compile -Plint` adds javac's warnings, Error Prone and NullAway, which take most of the compiler's time.
+      They check only the files that are compiled, hence `clean`.
+    -->
     <profile>
-      <id>without-lint</id>
-      <activation>
-        <property>
-          <name>skipLint</name>
-        </property>
-      </activation>
+      <id>lint</id>
       <build>
         <pluginManagement>
           <plugins>
@@ -717,8 +706,17 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override"/>
-                <showWarnings>false</showWarnings>
+                <showWarnings>true</showWarnings>
+                <showDeprecation>true</showDeprecation>
+                <compilerArgs>
+                  <arg>-Werror</arg>
+                  <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic</arg>
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+                </compilerArgs>
               </configuration>
             </plugin>
           </plugins>
@@ -726,27 +724,13 @@
       </build>
     </profile>
 
-    <!-- `mvn package -Pquick` builds the jars without tests and linters. -->
+    <!-- `mvn package -Pquick` builds the jars without tests. -->
     <profile>
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <protobuf.skip>true</protobuf.skip>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <showWarnings>false</showWarnings>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
 
     <!-- `mvn deploy -Prelease`: see RELEASING.md. -->
