@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** No event costs much more than the ledger has recorded. */
+@Tag("ledger")
 class LedgerTest {
 
     private static final Path RECORDED = Path.of("ledger.txt");

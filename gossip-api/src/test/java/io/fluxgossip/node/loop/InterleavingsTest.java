@@ -37,6 +37,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Lincheck runs the loop, the delivery of a stream and closing in many orders of their threads. */
 @Tag("long")
+@Tag("interleavings")
 class InterleavingsTest {
     private static final int ORDERS = Integer.getInteger("gossip.orders", 500);
 
