@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the packages of this module depend only on lower layers. {@link ClassDependenciesTest} checks for cycles
- * of classes.
+ * of classes across packages.
  */
 @AnalyzeClasses(packages = "io.fluxgossip.benchmarks", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")

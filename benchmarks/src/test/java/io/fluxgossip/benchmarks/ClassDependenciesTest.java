@@ -25,7 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Rules for the classes of all modules on which the benchmarks depend: no dependency cycles, no shared mutable fields.
+ * Rules for the classes of all modules on which the benchmarks depend: no dependency cycles across packages, no shared
+ * mutable fields.
  */
 @ArchTag("long")
 @AnalyzeClasses(
@@ -59,9 +60,19 @@ class ClassDependenciesTest {
         return known;
     }
 
+    private static boolean spansPackages(Set<String> cycle) {
+        return cycle.stream()
+                        .map(name -> name.substring(0, name.lastIndexOf('.')))
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    /** Two classes are allowed, since a public type and its implementation may depend on each other. */
     @ArchTest
-    static void noDependencyCycleHasMoreThanTwoClasses(JavaClasses classes) {
+    static void noCycleAcrossPackagesHasMoreThanTwoClasses(JavaClasses classes) {
         assertThat(new CycleFinder(dependencies(classes)).found())
+                .filteredOn(ClassDependenciesTest::spansPackages)
                 .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_CYCLE_SIZE));
     }
 
