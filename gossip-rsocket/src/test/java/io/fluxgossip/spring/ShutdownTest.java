@@ -8,11 +8,12 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.rsocket.RSocketGossip;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -29,6 +30,9 @@ class ShutdownTest {
 
     private static final int STREAMS = 10;
 
+    /** The events of a shutdown, in their order. */
+    record Milestones(List<String> reached) {}
+
     /** Routes that stream changes, and that write once the test gives a signal. */
     @Configuration(proxyBeanMethods = false)
     static class Routes {
@@ -36,6 +40,19 @@ class ShutdownTest {
         @Bean
         Sinks.Empty<Void> signal() {
             return Sinks.empty();
+        }
+
+        @Bean
+        Milestones milestones() {
+            return new Milestones(new CopyOnWriteArrayList<>());
+        }
+
+        /** Runs when the server has stopped waiting, because all requests have ended or because its time is up. */
+        @Bean
+        ShutdownStep afterGracePeriod(Milestones milestones) {
+            return new ShutdownStep(
+                    WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE - 1,
+                    () -> Mono.fromRunnable(() -> milestones.reached().add("grace period ended")));
         }
 
         @Bean
@@ -83,14 +100,16 @@ class ShutdownTest {
                         assertThat(stream.blockFirst(Applications.LIMIT)).contains("CaughtUp"));
         assertThat(write.blockFirst(Applications.LIMIT)).contains("begun");
         Sinks.Empty<?> signal = context.getBean(Sinks.Empty.class);
+        List<String> milestones = context.getBean(Milestones.class).reached();
+        // The write waits for the end of the streams, and the server waits for the write.
         Flux.merge(streams)
+                .doOnComplete(() -> milestones.add("streams ended"))
                 .then()
                 .subscribe(null, null, () -> signal.tryEmitEmpty().orThrow());
 
-        long begun = System.nanoTime();
         context.close();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(3));
+        assertThat(milestones).containsExactly("streams ended", "grace period ended");
         assertThat(write.blockLast(Applications.LIMIT)).contains("answered");
         assertThat(there.get("late")).isEqualTo("written");
         assertThat(peer.currentMembers()).isEmpty();
