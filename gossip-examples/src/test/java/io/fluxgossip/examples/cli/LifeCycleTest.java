@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -24,70 +27,128 @@ import tools.jackson.databind.JsonNode;
 class LifeCycleTest {
 
     private final Path directory;
+    private final List<NodeProcess> started = new ArrayList<>();
+
+    private String seed;
+    private NodeProcess a;
+    private NodeProcess b;
+    private NodeProcess c;
+    private int startsOfB = 1;
 
     LifeCycleTest(@TempDir Path directory) {
         this.directory = directory;
     }
 
+    @BeforeEach
+    void startThreeNodesThatHoldAWriteOfB() throws IOException, InterruptedException {
+        a = node("a", "a1");
+        seed = a.await(event("ready")).path("address").asString();
+        b = node("b", "b1", "--seed", seed);
+        c = node("c", "c1", "--seed", seed);
+        a.await(member("joined", "b"));
+        a.await(member("joined", "c"));
+        c.await(member("joined", "b"));
+        write(b, "of-b");
+        a.await(change("of-b"));
+        c.await(change("of-b"));
+    }
+
+    @AfterEach
+    void killNodes() {
+        started.forEach(NodeProcess::close);
+    }
+
     @Test
-    void crashRestartAndLeaveAreReportedAndPauseLosesNoWrite() throws IOException, InterruptedException {
-        try (NodeProcess a = node("a", "a1")) {
-            String seed = a.await(event("ready")).path("address").asString();
-            try (NodeProcess b = node("b", "b1", "--seed", seed);
-                    NodeProcess c = node("c", "c1", "--seed", seed)) {
-                a.await(member("joined", "b"));
-                a.await(member("joined", "c"));
-                c.await(member("joined", "b"));
-                write(b, "of-b");
-                a.await(event("change").and(with("key", "of-b")));
-                c.await(event("change").and(with("key", "of-b")));
+    void pausedNodeLosesNoWriteAndReportsNoFailure() throws IOException, InterruptedException {
+        pauseCDuringAWrite();
 
-                c.signal("STOP");
-                write(a, "while-c-stands-still");
-                b.await(event("change").and(with("key", "while-c-stands-still")));
-                NodeProcess.sleep(Duration.ofSeconds(8));
-                c.signal("CONT");
-                c.await(event("change").and(with("key", "while-c-stands-still")));
-                awaitAlive(a, "b", "c");
-                awaitAlive(c, "a", "b");
-                assertThat(c.lines())
-                        .as("who stood still blames nobody")
-                        .noneMatch(line -> line.contains("\"kind\":\"failed\""));
+        c.await(change("while-c-stands-still"));
+        awaitAlive(a, "b", "c");
+        awaitAlive(c, "a", "b");
+        assertThat(c.lines()).noneMatch(line -> line.contains("\"kind\":\"failed\""));
+    }
 
-                b.kill();
-                awaitCount(a, 1, "b", "failed");
-                awaitCount(c, 1, "b", "failed");
-                write(a, "while-b-is-dead");
-                try (NodeProcess restarted = node("b", "b2", "--seed", seed)) {
-                    awaitCount(a, 2, "b", "joined", "restarted");
-                    awaitCount(c, 2, "b", "joined", "restarted");
-                    restarted.await(event("change").and(with("key", "of-b")));
-                    restarted.await(event("change").and(with("key", "while-b-is-dead")));
-                    awaitAlive(a, "b", "c");
+    @Test
+    void killedNodeIsReportedAsFailed() throws InterruptedException {
+        b.kill();
 
-                    restarted.kill();
-                    try (NodeProcess atOnce = node("b", "b3", "--seed", seed)) {
-                        awaitCount(a, 3, "b", "joined", "restarted");
-                        awaitCount(c, 3, "b", "joined", "restarted");
-                        atOnce.await(event("change").and(with("key", "of-b")));
-                        write(atOnce, "last-words");
-                        atOnce.send("leave");
-                        atOnce.await(reply("leave"));
-                        assertThat(atOnce.awaitExit()).isZero();
-                        a.await(member("left", "b"));
-                        c.await(member("left", "b"));
-                        a.await(event("change").and(with("key", "last-words")));
-                        c.await(event("change").and(with("key", "last-words")));
-                    }
-                }
-                a.send("state prices");
-                JsonNode state = a.await(reply("state")).path("entries");
-                assertThat(state.propertyNames())
-                        .containsExactlyInAnyOrder("of-b", "while-c-stands-still", "while-b-is-dead", "last-words");
-                a.send("agreement prices");
-                assertThat(a.await(reply("agreement")).path("members").asInt()).isEqualTo(2);
-            }
-        }
+        awaitFailureOfB();
+    }
+
+    @Test
+    void nodeRestartedAfterItsFailureRejoinsAndReceivesAllWrites() throws IOException, InterruptedException {
+        restartBAfterItsFailureAndAWrite();
+
+        b.await(change("of-b"));
+        b.await(change("while-b-is-dead"));
+        awaitAlive(a, "b", "c");
+    }
+
+    @Test
+    void nodeRestartedAtOnceRejoinsAndReceivesItsEarlierWrite() throws IOException, InterruptedException {
+        b.kill();
+        restartB();
+
+        b.await(change("of-b"));
+    }
+
+    @Test
+    void leaveAfterAPauseAndRestartsIsReportedAndLosesNoWrite() throws IOException, InterruptedException {
+        pauseCDuringAWrite();
+        awaitAlive(a, "b", "c");
+        awaitAlive(c, "a", "b");
+        restartBAfterItsFailureAndAWrite();
+        b.await(change("while-b-is-dead"));
+        b.kill();
+        restartB();
+        b.await(change("of-b"));
+
+        write(b, "last-words");
+        b.send("leave");
+
+        b.await(reply("leave"));
+        assertThat(b.awaitExit()).isZero();
+        a.await(member("left", "b"));
+        c.await(member("left", "b"));
+        a.await(change("last-words"));
+        c.await(change("last-words"));
+        a.send("state prices");
+        assertThat(a.await(reply("state")).path("entries").propertyNames())
+                .containsExactlyInAnyOrder("of-b", "while-c-stands-still", "while-b-is-dead", "last-words");
+        a.send("agreement prices");
+        assertThat(a.await(reply("agreement")).path("members").asInt()).isEqualTo(2);
+    }
+
+    private void pauseCDuringAWrite() throws IOException, InterruptedException {
+        c.signal("STOP");
+        write(a, "while-c-stands-still");
+        b.await(change("while-c-stands-still"));
+        NodeProcess.sleep(Duration.ofSeconds(8));
+        c.signal("CONT");
+    }
+
+    private void restartBAfterItsFailureAndAWrite() throws IOException, InterruptedException {
+        b.kill();
+        awaitFailureOfB();
+        write(a, "while-b-is-dead");
+        restartB();
+    }
+
+    private void awaitFailureOfB() throws InterruptedException {
+        awaitCount(a, 1, "b", "failed");
+        awaitCount(c, 1, "b", "failed");
+    }
+
+    /** Starts b again, and waits until both other nodes have reported this start. */
+    private void restartB() throws IOException, InterruptedException {
+        startsOfB++;
+        b = node("b", "b" + startsOfB, "--seed", seed);
+        awaitCount(a, startsOfB, "b", "joined", "restarted");
+        awaitCount(c, startsOfB, "b", "joined", "restarted");
+    }
+
+    private static Predicate<JsonNode> change(String key) {
+        return event("change").and(with("key", key));
     }
 
     private static void write(NodeProcess node, String key) throws IOException, InterruptedException {
@@ -126,6 +187,8 @@ class LifeCycleTest {
     }
 
     private NodeProcess node(String name, String log, String... more) throws IOException {
-        return NodeProcess.node(directory.resolve(log + ".err"), name, more);
+        NodeProcess node = NodeProcess.node(directory.resolve(log + ".err"), name, more);
+        started.add(node);
+        return node;
     }
 }
