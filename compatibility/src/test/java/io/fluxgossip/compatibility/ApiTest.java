@@ -20,6 +20,7 @@ class ApiTest {
     @ParameterizedTest
     @MethodSource(Baseline.EACH)
     @NeedsBaselines
+    @Tag("api-and-data")
     void thePublicApiIsCompatibleWithEachBaseline(Baseline baseline) throws Exception {
         assertCompatible(baseline, "gossip-api");
         assertCompatible(baseline, "gossip-rsocket");

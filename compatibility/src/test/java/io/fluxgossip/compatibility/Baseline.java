@@ -15,11 +15,28 @@ public record Baseline(String commit) {
     /** The source of arguments for a test that runs with each baseline. */
     static final String EACH = "io.fluxgossip.compatibility.Baseline#all";
 
+    /** The source of arguments for a test that forms a cluster with each baseline of {@link #inMixedClusters}. */
+    public static final String EACH_IN_MIXED_CLUSTERS = "io.fluxgossip.compatibility.Baseline#inMixedClusters";
+
     private static final Map<Baseline, Path> BUILT = new ConcurrentHashMap<>();
 
     /** The baselines in {@code baselines.txt}, oldest first. */
     public static List<Baseline> all() {
         return lines("baselines.txt").map(Baseline::new).toList();
+    }
+
+    /** Returns all baselines, or only the oldest and the newest with {@code -Dgossip.oldestAndNewest=true}. */
+    public static List<Baseline> inMixedClusters() {
+        List<Baseline> all = all();
+        return Boolean.getBoolean("gossip.oldestAndNewest") ? List.of(all.get(0), all.get(all.size() - 1)) : all;
+    }
+
+    /** Returns the baselines of {@link #inMixedClusters} without the first three, which lack these features. */
+    public static List<Baseline> withObserversAndSingletons() {
+        List<Baseline> without = all().subList(0, 3);
+        return inMixedClusters().stream()
+                .filter(baseline -> !without.contains(baseline))
+                .toList();
     }
 
     /** A file of this baseline, such as {@code gossip-api.jar}. The first call builds the baseline. */

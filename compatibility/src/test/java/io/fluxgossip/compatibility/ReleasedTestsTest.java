@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +58,7 @@ class ReleasedTestsTest {
     @ParameterizedTest
     @MethodSource("baselines")
     @NeedsBaselines
+    @Tag("baseline-tests")
     void theTestsOfABaselinePassWithThisBuild(Baseline baseline, @TempDir Path directory) throws Exception {
         Path released = baseline.file("gossip-api.jar");
         copyInternals(released, directory);

@@ -134,8 +134,9 @@ class RollingUpgradeTest {
 
     /** {@code -Dgossip.upgrades=20} repeats it. */
     @ParameterizedTest
-    @MethodSource(Baseline.EACH)
+    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
     @NeedsBaselines
+    @Tag("mixed")
     void nothingIsLostWhenNodesAreReplacedOneByOneAndBack(Baseline baseline) throws Exception {
         Path released = baseline.file("gossip.jar");
         for (int upgrade = 0; upgrade < Integer.getInteger("gossip.upgrades", 1); upgrade++) {

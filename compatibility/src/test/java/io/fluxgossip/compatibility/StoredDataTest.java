@@ -93,6 +93,7 @@ class StoredDataTest {
     @ParameterizedTest
     @MethodSource(Baseline.EACH)
     @NeedsBaselines
+    @Tag("api-and-data")
     void storeDumpAndRecordingOfEachBaselineAreReadCompletely(Baseline baseline) throws IOException {
         String jar = baseline.file("gossip.jar").toString();
         Path store = directory.resolve("n1.mv");
@@ -141,6 +142,7 @@ class StoredDataTest {
     @ParameterizedTest
     @CsvSource({"c2d4ab5, 35", "76dcdc2, 38"})
     @Tag("long")
+    @Tag("api-and-data")
     void aRecordingIsReplayed(String version, int events) {
         Program.Result replayed = Program.java(
                 "",

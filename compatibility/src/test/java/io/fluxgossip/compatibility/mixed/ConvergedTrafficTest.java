@@ -106,6 +106,7 @@ class ConvergedTrafficTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 12, 50})
     @NeedsBaselines
+    @Tag("mixed")
     void idleClusterSendsNoMoreBytesThanFirstBaseline(int size) throws Exception {
         try (VersionLoader today = VersionLoader.ofThisBuild();
                 VersionLoader first = VersionLoader.of(Baseline.all().get(0))) {

@@ -85,13 +85,10 @@ class LargeClusterTest {
         return write.equals(key + "=" + values.get(key));
     }
 
-    static List<Baseline> baselines() {
-        return Baseline.all();
-    }
-
     @ParameterizedTest
-    @MethodSource("baselines")
+    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
     @NeedsBaselines
+    @Tag("mixed")
     void writesArriveWhileTheLastOldMemberLeavesAndAnotherJoins(Baseline baseline) throws IOException {
         try (VersionLoader version = VersionLoader.of(baseline)) {
             TopicNode old = start(version, "old");

@@ -14,24 +14,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Observers that are cut off and outlive all members have no influence on members of another version. */
 @NeedsBaselines
+@Tag("mixed")
 class MixedObserversTest {
 
     private static final int SEEDS = Integer.getInteger("gossip.seeds", 8);
     private static final int STEPS = 12;
 
-    @Test
-    void membersTakeNothingFromAnObserverOfTheNewestBaseline() throws IOException {
-        run(VersionLoader.ofThisBuild(), VersionLoader.of(Baseline.all().get(3)), SEEDS);
+    @ParameterizedTest
+    @MethodSource("io.fluxgossip.compatibility.Baseline#withObserversAndSingletons")
+    void membersTakeNothingFromAnObserverOfABaseline(Baseline baseline) throws IOException {
+        run(VersionLoader.ofThisBuild(), VersionLoader.of(baseline), SEEDS);
     }
 
     @Test
     void anObserverSendsMembersOfTheBaselinesNoWritesOfOthers() throws IOException {
-        for (Baseline baseline : Baseline.all()) {
+        for (Baseline baseline : Baseline.inMixedClusters()) {
             run(VersionLoader.of(baseline), VersionLoader.ofThisBuild(), SEEDS / 4);
         }
     }

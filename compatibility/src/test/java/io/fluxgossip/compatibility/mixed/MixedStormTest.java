@@ -28,19 +28,21 @@ class MixedStormTest {
 
     @Test
     @NeedsBaselines
+    @Tag("mixed")
     void nodesOfAllVersionsEndEqual() {
         check(
                 IS_THOROUGH ? 60 : 30,
-                Baseline.all(),
+                Baseline.inMixedClusters(),
                 (seed, baselines, today) -> new MixedStorm(seed, baselines, today).run());
     }
 
     @Test
     @NeedsBaselines
+    @Tag("mixed")
     void confirmationsAreTrueAmongAllVersions() {
         check(
                 IS_THOROUGH ? 120 : 60,
-                Baseline.all(),
+                Baseline.inMixedClusters(),
                 (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
     }
 
@@ -53,9 +55,12 @@ class MixedStormTest {
     /** In this seed, the values of one owner are gone for good, and the other owner cannot be connected to. */
     @Test
     @NeedsBaselines
+    @Tag("mixed")
     void droppedValuesOfTwoOwnersAreFetchedFromOnePeer() {
         Storm storm = (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run();
-        assertThat(violations(LongStream.of(814), Baseline.all(), storm)).isEmpty();
+        // The seed chooses versions from this list, so another list would give another run.
+        List<Baseline> firstFour = Baseline.all().subList(0, 4);
+        assertThat(violations(LongStream.of(814), firstFour, storm)).isEmpty();
     }
 
     private static void check(long inBuilds, List<Baseline> baselines, Storm storm) {

@@ -27,18 +27,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Singletons and observers in a cluster with one member of each baseline. The first three lack these features. */
 @NeedsBaselines
+@Tag("mixed")
 class NewFeaturesAmongBaselinesTest {
 
     private static final int SEEDS = Integer.getInteger("gossip.seeds", 10);
 
     private final List<VersionLoader> versions =
-            Baseline.all().stream().map(VersionLoader::of).toList();
+            Baseline.inMixedClusters().stream().map(VersionLoader::of).toList();
 
     /** One run, on a virtual network. */
     private final class Cluster implements AutoCloseable {
@@ -113,8 +117,10 @@ class NewFeaturesAmongBaselinesTest {
         }
     }
 
-    @Test
-    void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack() throws IOException {
+    @ParameterizedTest
+    @MethodSource("io.fluxgossip.compatibility.Baseline#withObserversAndSingletons")
+    void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack(Baseline baseline) throws IOException {
+        VersionLoader released = versions.get(Baseline.inMixedClusters().indexOf(baseline));
         try (VersionLoader today = VersionLoader.ofThisBuild()) {
             for (long seed = 0; seed < SEEDS + SEEDS / 5; seed++) {
                 try (Cluster cluster = new Cluster(seed)) {
@@ -125,7 +131,7 @@ class NewFeaturesAmongBaselinesTest {
                     int instances = seed < SEEDS ? 1 + cluster.random.nextInt(3) : 7;
                     cluster.wire.lose(seed % 2 * 0.1);
                     for (int step = 0; step < 3 * instances; step++) {
-                        VersionLoader version = step / instances == 1 ? today : versions.get(3);
+                        VersionLoader version = step / instances == 1 ? today : released;
                         TopicNode node = version.startTopicNode(
                                 "worker" + step, List.of("old0"), cluster.wire, cluster.time, seed + step, true, 16);
                         cluster.old.add(node);
