@@ -183,7 +183,7 @@
   </build>
 
   <profiles>
-    <!-- .ci/run runs the long tests of this module beside those of the others. -->
+    <!-- Skips the tests of this module where it is only built for another one, as in `.ci/run netty41`. -->
     <profile>
       <id>without-simulations</id>
       <properties>

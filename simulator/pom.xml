@@ -66,7 +66,7 @@
   </build>
 
   <profiles>
-    <!-- .ci/run runs the long tests of this module next to those of the others. -->
+    <!-- Skips the tests of this module where it is only built for another one, as in `.ci/run netty41`. -->
     <profile>
       <id>without-simulations</id>
       <properties>

@@ -4,6 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 jobs:
   fast-tier:
@@ -24,7 +27,7 @@ jobs:
 
   both-tiers:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       # With the whole history: the compatibility tests build the baselines from it.
       - uses: actions/checkout@v4
@@ -43,4 +46,5 @@ jobs:
             21
             17
           cache: maven
-      - run: .ci/run
+      # All stages run each night and on request.
+      - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}

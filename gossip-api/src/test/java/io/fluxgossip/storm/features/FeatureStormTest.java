@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * </ul>
  */
 @Tag("storm")
+@Tag("features")
 class FeatureStormTest {
 
     private static final int SEEDS = 150;
