@@ -303,7 +303,7 @@ class InterleavingsTest {
     void thePoolRunsEachTaskThatArrivesWhileAThreadIsBeingWoken() {
         explore(() -> {
             Threads threads = new Threads();
-            UserThreads pool = new UserThreads("pool", threads::register, check -> {});
+            UserThreads pool = new UserThreads("pool", threads::register, check -> {}, thread -> false);
             pool.stopIdling();
             AtomicInteger done = new AtomicInteger();
             Threads callers = new Threads();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.channels.Selector;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -12,9 +11,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +27,7 @@ class ThreadGrowthTest {
     private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final Semaphore end = new Semaphore(0);
-    private volatile boolean hasEnded;
+    private volatile Predicate<Thread> isWaiting = thread -> true;
     private volatile boolean canStartThreads = true;
 
     private final UserThreads threads = new UserThreads(
@@ -43,11 +41,12 @@ class ThreadGrowthTest {
                 thread.setDaemon(true);
                 return thread;
             },
-            checks::add);
+            checks::add,
+            thread -> isWaiting.test(thread));
 
     @AfterEach
     void release() {
-        hasEnded = true;
+
         end.release(2 * UserThreads.MAX_THREADS);
         threads.stopIdling();
     }
@@ -90,17 +89,11 @@ class ThreadGrowthTest {
     @Timeout(60)
     void tasksThatComputeGetFurtherThreadsOnlyIfTheyDoNotEnd() throws InterruptedException {
 
-        List<Computation> tasks =
-                Stream.generate(Computation::new).limit(BLOCKING).toList();
-        tasks.forEach(threads::execute);
+        isWaiting = thread -> false;
+        IntStream.range(0, BLOCKING).forEach(task -> threads.execute(end::acquireUninterruptibly));
 
         for (int check = 0; check < 200; check++) {
-            Runnable next = checks.take();
-            // A thread that is still starting the next one is in native code, and would count as blocked.
-            while (tasks.stream().filter(task -> task.hasBegun).count() < Math.max(PROCESSORS, threadCount.get())) {
-                LockSupport.parkNanos(100_000);
-            }
-            next.run();
+            check(1, new CountDownLatch(1));
             assertThat(threadCount).hasValueLessThanOrEqualTo(check < MAX_CHECKS ? PROCESSORS : PROCESSORS + 8);
         }
         assertThat(threadCount).hasValueGreaterThan(PROCESSORS);
@@ -109,6 +102,7 @@ class ThreadGrowthTest {
     @Test
     @Timeout(60)
     void tasksThatWaitInNativeCodeGetFurtherThreads() throws IOException, InterruptedException {
+        isWaiting = UserThreads::isWaiting;
         CountDownLatch last = new CountDownLatch(1);
         try (Selector selector = Selector.open()) {
             IntStream.range(0, PROCESSORS).forEach(task -> threads.execute(new FutureTask<>(() -> selector.select())));
@@ -134,18 +128,5 @@ class ThreadGrowthTest {
         checks.take().run();
 
         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
-    }
-
-    /** Calls nothing, since native code counts as blocked. With BlockHound, even {@code onSpinWait} runs some. */
-    private final class Computation implements Runnable {
-
-        private volatile boolean hasBegun;
-
-        @Override
-        public void run() {
-            while (!hasEnded) {
-                hasBegun = true; // Only now, since a thread that links this code can count as blocked.
-            }
-        }
     }
 }
