@@ -24,4 +24,10 @@ public interface ClusterHooks {
      * new ones. After {@code crash}, the peers notice only a second later.
      */
     void endProcess(String name);
+
+    /**
+     * Drops all packets of the open connections between two nodes for good and without an error, as a NAT does that has
+     * lost its table. New connections work.
+     */
+    void dropConnections(String one, String other);
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventQueue {
 
-    /** Children of a place in the heap: they lie side by side, and few levels are few looks at far memory. */
+    /** Number of children of a node of the heap. They share a cache line, and a flat heap causes few cache misses. */
     private static final int CHILDREN = 4;
 
     private long[] times = new long[256];

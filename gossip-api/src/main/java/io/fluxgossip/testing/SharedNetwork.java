@@ -31,6 +31,11 @@ final class SharedNetwork {
     /** The directions that are cut. They are not stored in the network, because a new partition keeps them. */
     private final Map<Way, Route> cuts = new HashMap<>();
 
+    /** The two directions of the line of each node, by name. They outlast a restart. */
+    private final Map<String, Line> linesOut = new HashMap<>();
+
+    private final Map<String, Line> linesIn = new HashMap<>();
+
     private final List<MessageListener> listeners = new CopyOnWriteArrayList<>();
 
     SharedNetwork(Network network) {
@@ -63,6 +68,19 @@ final class SharedNetwork {
 
     synchronized boolean drawLoss() {
         return network.drawLoss();
+    }
+
+    synchronized Line lineOutOf(String node) {
+        return linesOut.computeIfAbsent(node, name -> new Line());
+    }
+
+    synchronized Line lineInto(String node) {
+        return linesIn.computeIfAbsent(node, name -> new Line());
+    }
+
+    synchronized void bandwidth(String node, long bytesPerSecond) {
+        lineOutOf(node).limit(bytesPerSecond);
+        lineInto(node).limit(bytesPerSecond);
     }
 
     void addListener(MessageListener listener) {

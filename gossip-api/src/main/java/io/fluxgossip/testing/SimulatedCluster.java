@@ -248,6 +248,26 @@ public final class SimulatedCluster implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Limits the line of a node in each direction; by default it has no limit. The connections of the node share the
+     * line. Each has a send buffer that fills like that of a socket, so the sending node sees backpressure. The limit
+     * also applies after a restart.
+     *
+     * <p>The sizes of messages are estimates that include headers: a pushed value of 1,000 bytes takes about 1,150.
+     *
+     * @param bytesPerSecond 1 or more; {@link Long#MAX_VALUE} removes the limit
+     * @throws IllegalArgumentException if the node is unknown, or the limit is below 1
+     * @since 0.1.0
+     */
+    public SimulatedCluster bandwidth(String name, long bytesPerSecond) {
+        runOf(name);
+        if (bytesPerSecond < 1) {
+            throw new IllegalArgumentException("bandwidth must be at least 1 byte per second, was " + bytesPerSecond);
+        }
+        network.bandwidth(name, bytesPerSecond);
+        return this;
+    }
+
     /** Separates these nodes from all others. Replaces an earlier partition. */
     public void partition(String... names) {
         partition(List.of(List.of(names)));
@@ -445,6 +465,14 @@ public final class SimulatedCluster implements AutoCloseable {
         public void endProcess(String name) {
             runOf(name).transport().exit();
             crash(name);
+        }
+
+        @Override
+        public void dropConnections(String one, String other) {
+            runOf(other);
+            synchronized (network) {
+                runOf(one).transport().dropConnectionsTo(other);
+            }
         }
     }
 

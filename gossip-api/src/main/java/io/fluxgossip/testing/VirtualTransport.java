@@ -87,7 +87,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
     /** Works as {@link #kill}, but closes the connections, as the operating system does when a process ends. */
     void exit() {
         List<End> open = open();
-        open.forEach(End::sendClose);
+        open.forEach(End::reset);
         kill();
         open.forEach(End::closed);
     }
@@ -132,6 +132,11 @@ final class VirtualTransport implements Transport, Transport.Listener {
     /** Resumes the stalled connections after the network has healed. The caller holds the lock of the network. */
     void resumeConnections() {
         open().forEach(End::resume);
+    }
+
+    /** Silences the open connections to a node for good. The caller holds the lock of the network. */
+    void dropConnectionsTo(String peer) {
+        open().stream().filter(end -> end.there.name.equals(peer)).forEach(End::drop);
     }
 
     @Override
@@ -256,7 +261,11 @@ final class VirtualTransport implements Transport, Transport.Listener {
         private final boolean outbound;
         private final Handshake handshake = new Handshake();
         private final Sinks.One<Void> closed = Sinks.one();
+        private final SendBuffer buffer;
         private @Nullable End other;
+
+        /** Whether the network discards the packets of this connection, whatever the route between its nodes. */
+        private volatile boolean isDropped;
 
         /** Messages on one connection arrive in order. */
         private long lastArrivalMicros;
@@ -271,6 +280,13 @@ final class VirtualTransport implements Transport, Transport.Listener {
             this.here = here;
             this.there = there;
             this.outbound = outbound;
+            SharedNetwork network = here.network;
+            this.buffer = new SendBuffer(
+                    network,
+                    here.time,
+                    network.lineOutOf(here.name),
+                    network.lineInto(there.name),
+                    this::routeOfBuffer);
         }
 
         void begin(Hello peer) {
@@ -287,7 +303,20 @@ final class VirtualTransport implements Transport, Transport.Listener {
         }
 
         private Route outgoing() {
-            return here.network.route(here.name, there.name);
+            return isDropped ? Route.SILENT : here.network.route(here.name, there.name);
+        }
+
+        /** A buffer is still sent after its own end has closed, but not after the other one has. */
+        private Route routeOfBuffer() {
+            Route route = outgoing();
+            return here.dead || (route == Route.OPEN && !other().isOpen()) ? Route.BROKEN : route;
+        }
+
+        void drop() {
+            isDropped = true;
+            other().isDropped = true;
+            stallIfCut();
+            other().stallIfCut();
         }
 
         /** Whether this end gets an error. A cut of the incoming direction hides a crash of the peer. */
@@ -317,6 +346,10 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         /** Receives the delayed messages, and then a reset if the other end has closed during the cut. */
         void resume() {
+            if (isDropped) {
+                return;
+            }
+            buffer.sendNextPacket();
             List<Consumer<Inbound>> waiting = delayed;
             delayed = null;
             if (waiting == null) {
@@ -336,11 +369,39 @@ final class VirtualTransport implements Transport, Transport.Listener {
                 here.messages.increment();
                 here.network.reportSent(here.name, there.name, message);
             }
-            send(arrival);
+            if (buffer.isInUse()) {
+                buffer.write(MessageBytes.of(message), () -> transmit(arrival));
+            } else {
+                transmit(arrival);
+            }
+        }
+
+        /** Sends a frame that is no message of the protocol. */
+        private void send(Consumer<Inbound> arrival) {
+            if (buffer.isInUse()) {
+                buffer.write(MessageBytes.FRAME, () -> transmit(arrival));
+            } else {
+                transmit(arrival);
+            }
+        }
+
+        private void whenWritable(Runnable writer) {
+            if (buffer.isInUse()) {
+                buffer.whenWritable(() -> here.time.whenAwake(here.pause, writer));
+            } else {
+                writer.run();
+            }
+        }
+
+        /** Lets each piece wait for room in the buffer, and only then requests the next one. */
+        private Flux<Message.Piece> paced(Flux<Message.Piece> pieces) {
+            return buffer.isInUse()
+                    ? pieces.concatMap(piece -> Mono.create(sink -> whenWritable(() -> sink.success(piece))), 0)
+                    : pieces;
         }
 
         /** Delivers something to the other end, unless it is lost or a silent cut delays it. */
-        private void send(Consumer<Inbound> message) {
+        private void transmit(Consumer<Inbound> message) {
             synchronized (here.network) {
                 Route route = outgoing();
                 if (here.dead || there.dead || route == Route.BROKEN || here.network.drawLoss()) {
@@ -383,7 +444,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
         @Override
         public void send(Message.Notice notice) {
             send(notice, node -> node.receive(notice, () -> {}));
-            handshake.ready();
+            whenWritable(handshake::ready);
         }
 
         @Override
@@ -393,7 +454,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
                     exchange,
                     node -> node.exchange(exchange)
                             .subscribe(
-                                    answer -> to.send(answer, asking -> sink.success(answer)),
+                                    answer -> to.whenWritable(() -> to.send(answer, asking -> sink.success(answer))),
                                     failure -> to.send(asking -> sink.error(failure)))));
         }
 
@@ -402,7 +463,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
             End to = other();
             return Flux.create(sink -> {
                 Download download = new Download(to, sink);
-                send(request, node -> node.pieces(request).subscribe(download));
+                send(request, node -> to.paced(node.pieces(request)).subscribe(download));
                 sink.onRequest(more -> send(node -> download.request(more)));
                 sink.onCancel(() -> send(node -> download.cancel()));
             });
@@ -410,12 +471,13 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         @Override
         public void close(String reason) {
-            sendClose();
+            send(node -> other().closed());
             closed();
         }
 
-        void sendClose() {
-            send(node -> other().closed());
+        /** Closes the other end ahead of the messages that wait in the buffer. */
+        void reset() {
+            transmit(node -> other().closed());
         }
 
         @Override
@@ -439,7 +501,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
         }
     }
 
-    /** Pieces on their way to the one who asks. */
+    /** Sends the pieces of a stream to the requesting node. */
     private static final class Download extends BaseSubscriber<Message.Piece> {
         private final End from;
         private final FluxSink<Message.Piece> sink;
@@ -451,7 +513,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
         @Override
         protected void hookOnSubscribe(Subscription subscription) {
-            // What is wanted is said by the one who asks.
+            // Nothing is requested here: the demand arrives from the requesting node.
         }
 
         @Override

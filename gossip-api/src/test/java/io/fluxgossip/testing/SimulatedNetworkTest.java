@@ -299,4 +299,21 @@ class SimulatedNetworkTest {
             assertThat(cluster.nodes()).hasSize(2);
         }
     }
+
+    @Test
+    void droppedConnectionStaysOpenAndSilentUntilANewOneReplacesIt() {
+        try (SimulatedCluster cluster = settled(2)) {
+            long dials = cluster.counts("n1").dials() + cluster.counts("n2").dials();
+            Access.parts(cluster, ClusterHooks.class).dropConnections("n1", "n2");
+            cluster.heal();
+            write(cluster, "n1");
+            cluster.advance(SECOND);
+            assertThat(connections(cluster, "n1")).isOne();
+            assertThat(flags(cluster, "n2").containsKey("n1")).isFalse();
+
+            cluster.runUntil(() -> flags(cluster, "n2").containsKey("n1"));
+            assertThat(cluster.counts("n1").dials() + cluster.counts("n2").dials())
+                    .isGreaterThan(dials);
+        }
+    }
 }

@@ -8,7 +8,8 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * The rules for members of the <i>baselines</i>: the released versions that announce no {@link Capabilities}.
+ * The rules for members of the <i>baselines</i>, or released versions, that announce no {@link Capabilities}: those
+ * before {@code 4bcb561e}.
  *
  * <ul>
  *   <li>{@code 2cb75d5} and {@code 76dcdc21} relay receipt requests and compare keys. A member that announces nothing

@@ -68,7 +68,8 @@ public final class WireSize {
         return HEADER + text(response.topic()) + response.read(RESPONSE_SIZE);
     }
 
-    private static int delta(Delta delta) {
+    /** Returns the largest size of the segments of a delta in a message, in bytes. */
+    public static int delta(Delta delta) {
         int size = 0;
         for (Run run : delta.runs()) {
             size += runHeader(run.origin())
