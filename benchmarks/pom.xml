@@ -90,6 +90,12 @@
       <groupId>io.fluxgossip</groupId>
       <artifactId>simulator</artifactId>
     </dependency>
+    <!-- Reads the size and the fields of any object, for the heap that one node retains. -->
+    <dependency>
+      <groupId>org.openjdk.jol</groupId>
+      <artifactId>jol-core</artifactId>
+      <version>0.17</version>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2-mvstore</artifactId>

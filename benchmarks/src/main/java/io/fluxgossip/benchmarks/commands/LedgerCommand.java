@@ -23,7 +23,10 @@ import picocli.CommandLine.Spec;
             "Simulate starts, joins, failures and writes, and count their bytes, messages, dials and open connections."
                     + " Prints the figures, and replaces their recorded values; other recorded values stay.",
             "Bytes are the frames that nodes send, without hellos and TCP. Dials are connections that were opened."
-                    + " Checks are indirect probes and failed dials."
+                    + " Checks are indirect probes and failed dials.",
+            "Staleness is the longest time for which a key, at any subscriber, showed a replaced value or none and"
+                    + " got no newer one. Copies are the bytes on a line, relative to the values that were new to"
+                    + " its node. Heap is what a node retains, relative to a new node with the same data."
         })
 final class LedgerCommand implements Callable<Integer> {
 
@@ -33,8 +36,8 @@ final class LedgerCommand implements Callable<Integer> {
             names = "--nodes",
             split = ",",
             paramLabel = "<n>",
-            description = "Sizes of clusters, 3 or more (default: 25,50,100,200).")
-    private List<Integer> sizes = List.of(25, 50, 100, 200);
+            description = "Sizes of clusters, 3 or more (default: those of each event, mostly 25,50,100,200).")
+    private List<Integer> sizes = List.of();
 
     @Option(names = "--seeds", split = ",", paramLabel = "<seed>", description = "Random seeds (default: 1).")
     private List<Long> seeds = List.of(1L);
@@ -72,10 +75,11 @@ final class LedgerCommand implements Callable<Integer> {
         List<Ledger.Run> runs = Ledger.Run.all(events, cuts, seeds);
         long begin = System.nanoTime();
         int started = 0;
-        for (int nodes : sizes) {
-            for (Ledger.Run run : runs) {
+        int total = runs.stream().mapToInt(run -> sizesOf(run).size()).sum();
+        for (Ledger.Run run : runs) {
+            for (int nodes : sizesOf(run)) {
                 started++;
-                showProgress(begin, started + "/" + runs.size() * sizes.size() + " " + run + ", " + nodes + " nodes");
+                showProgress(begin, started + "/" + total + " " + run + ", " + nodes + " nodes");
                 measured.putAll(Ledger.measure(run, nodes));
                 // Written after each run, because a large cluster takes long, and may exhaust the heap.
                 recorded.putAll(measured);
@@ -84,6 +88,10 @@ final class LedgerCommand implements Callable<Integer> {
         }
         command.commandLine().getOut().append(measured.toString()).flush();
         return 0;
+    }
+
+    private List<Integer> sizesOf(Ledger.Run run) {
+        return sizes.isEmpty() ? run.event().sizes() : sizes;
     }
 
     private Ledger readRecorded() throws IOException {

@@ -3,12 +3,12 @@ package io.fluxgossip.benchmarks.ledger;
 import io.fluxgossip.Ack;
 import io.fluxgossip.model.Mode;
 import java.math.BigDecimal;
-import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The events whose costs the ledger measures. {@link Scenarios} describes each. */
+/** The events whose costs the ledger measures. Their scenarios describe them. */
 @SuppressWarnings("ImmutableEnumChecker") // The scenarios have no state.
 public enum Event {
     COLD_START(false, cluster -> Scenarios.coldStart(cluster, 3)),
@@ -29,7 +29,7 @@ public enum Event {
     HEAL_WITH_WRITES(true, cluster -> Scenarios.heal(cluster, 1_200)),
     ONE_WRITER(false, Scenarios::oneWriter),
     PRESENCE_SYNC(false, cluster -> Scenarios.presence(cluster, Mode.sync())),
-    PRESENCE_ASYNC(false, cluster -> Scenarios.presence(cluster, Mode.async(Duration.ofSeconds(1)))),
+    PRESENCE_ASYNC(false, cluster -> Scenarios.presence(cluster, Scenarios.ASYNC)),
     MODE_SWITCH(false, Scenarios::modeSwitch),
     EXPIRY(false, Scenarios::expiry),
     ACK_ALL(false, cluster -> Scenarios.acknowledgedWrites(cluster, Ack.all())),
@@ -37,14 +37,40 @@ public enum Event {
     ALL_SUBSCRIBE(false, Scenarios::allSubscribe),
     SINGLETON_START(false, Scenarios::singletonStart),
     SINGLETON_JOIN(false, Scenarios::singletonJoin),
-    HEAP(false, Scenarios::heap);
+    HEAP(false, Scenarios::heap),
+    USE_PRESENCE_SYNC(UseScenario.of(Use.PRESENCE, Mode.sync()), 3, 40),
+    USE_PRESENCE_ASYNC(UseScenario.of(Use.PRESENCE, Scenarios.ASYNC), 3, 40),
+    USE_FLAGS_SYNC(UseScenario.of(Use.FLAGS, Mode.sync()), 3, 40),
+    USE_FLAGS_ASYNC(UseScenario.of(Use.FLAGS, Scenarios.ASYNC), 3, 40),
+    USE_REGISTRY_SYNC(UseScenario.of(Use.REGISTRY, Mode.sync()), 3, 40),
+    USE_REGISTRY_ASYNC(UseScenario.of(Use.REGISTRY, Scenarios.ASYNC), 3, 40),
+    USE_PRICES_SYNC(UseScenario.of(Use.PRICES, Mode.sync()), 3, 40),
+    USE_PRICES_ASYNC(UseScenario.of(Use.PRICES, Scenarios.ASYNC), 3, 40),
+    USE_CACHES_SYNC(UseScenario.of(Use.INVALIDATION, Mode.sync()), 3, 40),
+    USE_CACHES_ASYNC(UseScenario.of(Use.INVALIDATION, Scenarios.ASYNC), 3, 40),
+    JOIN_WITH_STATE(Scenarios::joinWithState, 3, 40),
+    LINE_OUTAGE(ThinLine::outage, 3, 6),
+    LINE_BUSIEST_KEY(ThinLine::busiestKey, 3, 6);
 
     private final boolean hasFault;
     private final Consumer<MeteredCluster> scenario;
+    private final List<Integer> sizes;
 
     Event(boolean hasFault, Consumer<MeteredCluster> scenario) {
         this.hasFault = hasFault;
         this.scenario = scenario;
+        this.sizes = List.of(25, 50, 100, 200);
+    }
+
+    Event(Consumer<MeteredCluster> scenario, Integer... sizes) {
+        this.hasFault = false;
+        this.scenario = scenario;
+        this.sizes = List.of(sizes);
+    }
+
+    /** Returns the numbers of nodes among which the event is measured by default. */
+    public List<Integer> sizes() {
+        return sizes;
     }
 
     /** Returns whether the event has a cut or a crash, so that its costs depend on {@link Cuts}. */

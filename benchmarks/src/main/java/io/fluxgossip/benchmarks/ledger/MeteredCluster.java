@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import reactor.core.publisher.Mono;
 
 /**
  * A simulated cluster with default settings and 1 ms of latency, and the figures of one event in it. Costs are counted
@@ -112,19 +113,30 @@ final class MeteredCluster implements AutoCloseable {
     /** Starts further nodes at equal intervals within one second. */
     void add(int count) {
         for (int i = 0; i < count; i++) {
-            List<String> oldest = names.size() < seeds
-                    ? IntStream.range(0, seeds).mapToObj(MeteredCluster::name).toList()
-                    : namesOf(nodes());
-            Address[] addresses = oldest.stream()
-                    .limit(seeds)
-                    .map(seed -> new Address(seed, 1))
-                    .toArray(Address[]::new);
-            String name = name(names.size());
-            names.add(name);
-            application.accept(cluster.add(name, node -> node.seeds(Seeds.fixed(addresses))));
+            addOne();
             run(1.0 / count);
         }
     }
+
+    /** Starts a further node, without advancing time. */
+    GossipNode addOne() {
+        List<String> oldest = names.size() < seeds
+                ? IntStream.range(0, seeds).mapToObj(MeteredCluster::name).toList()
+                : namesOf(nodes());
+        Address[] addresses =
+                oldest.stream().limit(seeds).map(seed -> new Address(seed, 1)).toArray(Address[]::new);
+        String name = name(names.size());
+        names.add(name);
+        GossipNode added = cluster.add(name, node -> node.seeds(Seeds.fixed(addresses)));
+        application.accept(added);
+        return added;
+    }
+
+    /** Gives each further node as many seeds as the cluster has nodes, as a headless service does. */
+    void useAllAsSeeds() {
+        seeds = size;
+    }
+
 
     private static String name(int index) {
         return "pod-" + (1_000 + index);
@@ -158,10 +170,33 @@ final class MeteredCluster implements AutoCloseable {
         cluster.heal();
     }
 
+    /** Drops the packets of a node until {@link #heal}, whatever the kind of cuts. */
+    void silence(GossipNode node) {
+        String silent = node.id().name();
+        cluster.cutSilently(
+                List.of(silent),
+                names.stream().filter(name -> !name.equals(silent)).toList());
+    }
+
+    void bandwidth(GossipNode node, long bytesPerSecond) {
+        cluster.bandwidth(node.id().name(), bytesPerSecond);
+    }
+
+    void roundTrip(Duration time) {
+        cluster.latency(time.dividedBy(2));
+    }
+
+
+
+
     // Time
 
     void run(double seconds) {
         cluster.advance(Duration.ofNanos(Math.round(seconds * 1e9)));
+    }
+
+    Mono<Long> delay(Duration time) {
+        return Mono.delay(time, cluster.scheduler());
     }
 
     /** Advances time until this many seconds have passed since {@link #begin}, unless more have passed. */

@@ -15,9 +15,11 @@ import io.fluxgossip.testing.SimulatedCluster.Counts;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -28,6 +30,8 @@ final class Scenarios {
 
     private static final TopicSpec<String, String> TOPIC = TopicSpec.of("state", Codec.utf8(), Codec.utf8());
     private static final String VALUE = "v".repeat(64);
+
+    static final Mode ASYNC = Mode.async(Duration.ofSeconds(1));
 
     private Scenarios() {}
 
@@ -81,6 +85,32 @@ final class Scenarios {
         cluster.run(2);
         cluster.record("copies-of-next-write", (double) copies.get() / cluster.size());
         cluster.runTo(30);
+    }
+
+    /** Three nodes with 100 Mbit/s join members that hold 2,000 values of 1 kB, 10 s apart. */
+    static void joinWithState(MeteredCluster cluster) {
+        TopicSpec<String, Sample> spec = TopicSpec.of("state", Codec.utf8(), Sample.CODEC);
+        cluster.settle(node -> node.topic(spec));
+        Flux<Sample> samples = Flux.range(1, 2_000).map(number -> new Sample("key-" + number, number, 1_000));
+        cluster.middle()
+                .topic(spec)
+                .putAll(samples.map(sample -> Map.entry(sample.key(), sample)))
+                .subscribe();
+        cluster.run(20);
+        cluster.begin();
+        Copies copies = new Copies();
+        cluster.onMessage(copies);
+        cluster.roundTrip(Duration.ofMillis(3));
+        cluster.useAllAsSeeds();
+        double mostCopies = 0;
+        for (int join = 0; join < 3; join++) {
+            GossipNode joiner = cluster.addOne();
+            cluster.bandwidth(joiner, 12_500_000);
+            Sample.putBy(joiner.topic(spec).changes()).subscribe(sample -> copies.onNewEntry(joiner, sample));
+            cluster.run(10);
+            mostCopies = Math.max(mostCopies, copies.of(joiner));
+        }
+        cluster.record("copies", mostCopies);
     }
 
     /** The cluster grows by half, to its full size, within a second. Counts 30 s. */

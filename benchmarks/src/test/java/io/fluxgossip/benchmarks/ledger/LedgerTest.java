@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No event costs much more than the ledger has recorded. */
 @Tag("ledger")
@@ -26,7 +28,20 @@ class LedgerTest {
     @Tag("long")
     @Test
     void noCostAmong25NodesExceedsItsRecordedValueByAQuarter() throws IOException {
-        assertCostsAsRecorded(25, List.of(Event.values()), List.of(Cuts.values()));
+        assertCostsAsRecorded(25, eventsAmong(25), List.of(Cuts.values()));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6, 40})
+    void stalenessCopiesAndHeapAreAsRecorded(int nodes) throws IOException {
+        assertCostsAsRecorded(nodes, eventsAmong(nodes), List.of(Cuts.BREAKING));
+    }
+
+    private static List<Event> eventsAmong(int nodes) {
+        return Stream.of(Event.values())
+                .filter(event -> event.sizes().contains(nodes))
+                .toList();
     }
 
     /** Runs the events that depend on the push tree or on the limit of connections, which 25 nodes do not reach. */
@@ -60,7 +75,7 @@ class LedgerTest {
         Ledger.Run.all(events, cuts, List.of(1L)).forEach(run -> measured.putAll(Ledger.measure(run, nodes)));
         assertThat(measured.excessesOver(Ledger.read(RECORDED)))
                 .as("costs have grown; if that is right, record them again: mvn -q package -pl benchmarks -am -Pquick"
-                        + " && java -jar benchmarks/target/benchmarks.jar ledger --nodes " + nodes)
+                        + " && java -jar benchmarks/target/benchmarks.jar ledger --events EVENT --nodes " + nodes)
                 .isEmpty();
     }
 
