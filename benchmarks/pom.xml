@@ -188,6 +188,25 @@
       </resource>
     </resources>
     <plugins>
+      <!-- The seeds of storms, for those that measure the heap. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/gossip-api/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- JMH writes a class around each benchmark; what it writes is no business of Error Prone's. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -200,6 +219,9 @@
               <version>${jmh.version}</version>
             </path>
           </annotationProcessorPaths>
+          <testExcludes>
+            <testExclude>**/Sabotage*.java</testExclude>
+          </testExcludes>
         </configuration>
       </plugin>
       <!-- target/benchmarks.jar becomes the jar with everything in it; the thin one stays as original-benchmarks.jar. -->

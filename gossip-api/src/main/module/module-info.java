@@ -19,4 +19,6 @@ module io.fluxgossip.api {
     exports io.fluxgossip.protocol.message;
     // for JournalDump, which reads a journal without a node
     exports io.fluxgossip.protocol.store to io.fluxgossip.rsocket;
+    // for RealTimer, which ends the pauses between pushes
+    exports io.fluxgossip.node.loop to io.fluxgossip.rsocket;
 }

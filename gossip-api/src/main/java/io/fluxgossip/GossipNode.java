@@ -32,8 +32,8 @@ public interface GossipNode extends Disposable, AutoCloseable {
      * Lets a subscriber of {@code changes}, {@code value} or {@code events} be called without a change of threads,
      * which saves some tens of microseconds: {@code topic.changes().contextWrite(GossipNode.INLINE)}. It then runs on
      * the thread that has applied the change, usually an event loop, and the node waits for it. So it must be short,
-     * and must never block, not even for a call of this node. If the stream has more than eight subscribers, a timer
-     * thread calls them instead.
+     * and must never block, not even for a call of this node. If the stream has more than eight subscribers, a thread
+     * of the node calls them instead.
      */
     ContextView INLINE = Context.of(InlineKey.class, true);
 
@@ -164,7 +164,8 @@ public interface GossipNode extends Disposable, AutoCloseable {
     Mono<Void> tag(Map<String, String> tags);
 
     /**
-     * Completes all streams of this node and its topics. A stream that is subscribed to later emits the current state
+     * Completes all streams of this node and its topics, after the elements for what has changed until this call.
+     * A stream that is subscribed to later emits the current state
      * and completes. A stream of converged states first waits for its first element, so it remains a barrier. Other
      * methods go on working.
      *

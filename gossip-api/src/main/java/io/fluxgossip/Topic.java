@@ -29,10 +29,14 @@ import reactor.core.publisher.Mono;
  * io.fluxgossip.model.WriteRefusedException} because of a limit, an {@link OverloadedException}, a {@link
  * NodeClosedException} or a {@link TopicClosedException}, nothing was written.
  *
+ * <p>The writes of one thread are applied in the order of their subscription. Those that wait until the topic is ready
+ * keep their order among themselves, and an {@link #update} that is repeated keeps its place among those to its key.
+ *
  * <p>Writers that are faster than the node are slowed down. {@link #putAll} requests entries as fast as the node can
  * apply them. With tens of thousands of single writes waiting, a thread that subscribes to another one blocks; a thread
  * that must not block, such as those of {@link reactor.core.scheduler.Schedulers#parallel()}, gets an {@link
- * OverloadedException}.
+ * OverloadedException}. A write that follows from the result of another one, or to a topic with few writes
+ * waiting, still finds room.
  */
 public interface Topic<K, V> extends ReadableTopic<K, V> {
 

@@ -19,6 +19,7 @@ import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
+import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Capabilities;
@@ -90,7 +91,9 @@ public final class Engine implements Transport.Host {
         settings.failAfterRefusing().ifPresent(core::failAfterRefusing);
         this.loop =
                 new Loop(core.self(), settings.timers(), settings.delivery(), this::detectClockStep, this::afterTurn);
-        this.members = new Members(core.self(), settings.timers(), loop.delivery());
+        LogBudget logBudget =
+                new LogBudget(loop.delivery(), release -> loop.schedule(release, LogBudget.RELEASE_MILLIS));
+        this.members = new Members(core.self(), settings.timers(), logBudget);
         this.seedSearch = new SeedSearch(loop, members, backoffRandom);
         this.joining = new Joining(loop, core, members, seedSearch, settings);
         this.healthMonitor = new HealthMonitor(members, joining, settings.heapBudget(), loop);
@@ -108,7 +111,17 @@ public final class Engine implements Transport.Host {
         this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), this::listTopics);
 
         TopicFactory topicFactory = new TopicFactory(
-                loop, core, pipeline, meters, settings, members, joining, waits, connections, new ViewEngine(loop));
+                loop,
+                core,
+                pipeline,
+                meters,
+                settings,
+                members,
+                joining,
+                waits,
+                connections,
+                new ViewEngine(loop),
+                logBudget);
         this.topics = new LocalTopics(
                 loop, core, pipeline, meters, settings, topicFactory, waits, handovers, healthMonitor, durableTopics);
         pipeline.begin(new ReportDispatcher(core.self(), topics, members, waits, meters));

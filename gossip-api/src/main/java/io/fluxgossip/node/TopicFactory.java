@@ -11,8 +11,10 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.merging.MergedTopics;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
+import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.PropagationTimers;
@@ -41,6 +43,7 @@ final class TopicFactory {
     private final Waits waits;
     private final Connections connections;
     private final ViewEngine viewEngine;
+    private final LogBudget logBudget;
 
     TopicFactory(
             Loop loop,
@@ -52,7 +55,8 @@ final class TopicFactory {
             Joining joining,
             Waits waits,
             Connections connections,
-            ViewEngine viewEngine) {
+            ViewEngine viewEngine,
+            LogBudget logBudget) {
         this.loop = loop;
         this.core = core;
         this.pipeline = pipeline;
@@ -63,6 +67,7 @@ final class TopicFactory {
         this.waits = waits;
         this.connections = connections;
         this.viewEngine = viewEngine;
+        this.logBudget = logBudget;
     }
 
     /**
@@ -83,7 +88,7 @@ final class TopicFactory {
 
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
-        Pipeline.Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
+        Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
         WriteReceipts receipts = new WriteReceipts(loop, core, waits, members, joining, connections, spec.name());
         return new LocalTopic<>(
                 loop,
@@ -94,6 +99,7 @@ final class TopicFactory {
                 receipts,
                 new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()),
                 viewEngine,
+                logBudget,
                 spec,
                 replica,
                 MergedTopics.createMergedState(spec, replica, loop, settings, members),

@@ -27,8 +27,10 @@ class MembersTest {
     private static final NodeId SELF = new NodeId("self", 1);
 
     private final SteppedScheduler delivery = new SteppedScheduler();
-    private final Members members =
-            new Members(SELF, VirtualTimeScheduler.create(), Deliveries.on(VirtualTimeScheduler.create(), delivery));
+    private final Members members = new Members(
+            SELF,
+            VirtualTimeScheduler.create(),
+            Deliveries.budgetOn(Deliveries.on(VirtualTimeScheduler.create(), delivery)));
     private final Watcher watcher = new Watcher();
 
     private static final class Watcher extends BaseSubscriber<MemberEvent> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
@@ -65,5 +66,15 @@ class ObservationsTest {
                         "gossip.put t failed",
                         "gossip.remove t done",
                         "gossip.ready t done");
+    }
+
+    @Test
+    void observationOfAWriteEndsBeforeTheNextStepOfItsCaller() {
+        registry.observationConfig().observationHandler(new RecordingHandler());
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 3, spec -> spec.observations(registry))) {
+            cluster.topics(TestNodes.SPEC).get(0).put("k", "1").subscribe(version -> ended.add("next step"));
+        }
+
+        assertThat(ended).containsExactly("gossip.put t done", "next step");
     }
 }

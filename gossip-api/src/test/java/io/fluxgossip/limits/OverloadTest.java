@@ -2,28 +2,34 @@ package io.fluxgossip.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.NodeSpecInternals;
 import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.node.Engine;
 import io.fluxgossip.node.journal.OpenedJournal;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.AbstractQueuedSynchronizer;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
@@ -96,24 +102,55 @@ class OverloadTest {
     }
 
     @Test
-    @Tag("slow")
-    void callerThatMayBlockWaitsBehindAFewHundredCalls() throws InterruptedException {
-        AtomicInteger calls = new AtomicInteger();
-        Thread producer = new Thread(() -> {
-            while (calls.incrementAndGet() < 10_000) {
-                topic.put("k", "v").subscribe();
-            }
-        });
-        producer.start();
-        while (producer.isAlive() && !(LockSupport.getBlocker(producer) instanceof AbstractQueuedSynchronizer)) {
-            Thread.onSpinWait();
-        }
-        int queued = calls.get();
-        free.countDown();
-        producer.join(LIMIT.toMillis());
+    void callerThatMayBlockIsNotParkedBelowTheLimit() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long caller = Thread.currentThread().getId();
+        long waitsBefore = threads.getThreadInfo(caller).getWaitedCount();
 
-        assertThat(queued).isLessThanOrEqualTo(256);
-        assertThat(calls).hasValue(10_000);
+        IntStream.range(0, 10_000).forEach(call -> topic.put("k", "v").subscribe());
+
+        assertThat(threads.getThreadInfo(caller).getWaitedCount()).isEqualTo(waitsBefore);
+    }
+
+    private static <T> T onEventLoop(Supplier<T> work) {
+        return Objects.requireNonNull(
+                Mono.fromSupplier(work).subscribeOn(Schedulers.parallel()).block(LIMIT));
+    }
+
+    /** Subscribes to a call until it is refused, and returns the results of those that were accepted. */
+    private static CompletableFuture<?> flood(Mono<?> call) {
+        List<CompletableFuture<?>> accepted = new ArrayList<>();
+        for (CompletableFuture<?> next = call.toFuture(); !next.isDone(); next = call.toFuture()) {
+            accepted.add(next);
+        }
+        return CompletableFuture.allOf(accepted.toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Test
+    void floodOfOneTopicLeavesRoomForAnother() {
+        Topic<String, String> flags = engine.topics().open(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
+        CompletableFuture<?> flood = onEventLoop(() -> flood(topic.put("k", "v")));
+
+        CompletableFuture<?> others = onEventLoop(() -> Flux.range(0, 200)
+                .flatMap(flag -> flags.put("f" + flag, "on"))
+                .then()
+                .toFuture());
+        free.countDown();
+
+        assertThat(CompletableFuture.allOf(flood, others)).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void writesThatFollowFromResultsFindRoomAtTheLimit() {
+        CompletableFuture<?> chains =
+                onEventLoop(() -> flood(topic.put("first", "v").then(topic.put("second", "v"))));
+
+        free.countDown();
+        while (!chains.isDone()) {
+            topic.put("competitor", "v").subscribe();
+        }
+
+        assertThat(chains).isCompleted();
     }
 
     @Test

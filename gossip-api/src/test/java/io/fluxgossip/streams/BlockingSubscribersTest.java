@@ -11,6 +11,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.Watch;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Address;
@@ -165,5 +166,54 @@ class BlockingSubscribersTest {
         node.dispose();
 
         await(signalled);
+    }
+
+    @Test
+    void subscribersAreServedWhileTheApplicationOccupiesItsParallelScheduler() {
+        try (GossipNode node = NodeSpec.of("test", "n")
+                .start(new NoNetwork())
+                .blockOptional(LIMIT)
+                .orElseThrow()) {
+            Topic<String, String> topic = node.topic(TestNodes.SPEC);
+            for (int i = 0; i < 4 * Schedulers.DEFAULT_POOL_SIZE; i++) {
+                Schedulers.parallel().schedule(() -> {
+                    while (end.getCount() > 0) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+            CountDownLatch received = new CountDownLatch(MANY);
+            for (int i = 0; i < MANY; i++) {
+                topic.changes(Watch.<String>all().updatesOnly()).subscribe(change -> {
+                    received.countDown();
+                    await(end);
+                });
+            }
+
+            topic.put("k", "v").block(LIMIT);
+
+            await(received);
+            end.countDown();
+        }
+    }
+
+    @Test
+    void newPrefixWatchesUseNoThreadForResults() {
+        GossipNode node = NodeSpec.of("test", "watched")
+                .timers(VirtualTimeScheduler.create())
+                .start(new NoNetwork())
+                .blockOptional(LIMIT)
+                .orElseThrow();
+        Topic<String, String> topic = node.topic(TestNodes.SPEC);
+
+        Flux.range(0, MANY)
+                .flatMap(user -> topic.changes(Watch.prefix(user + "/")).next())
+                .blockLast(LIMIT);
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .map(Thread::getName)
+                .contains("gossip-watched-subscribers")
+                .doesNotContain("gossip-watched-answers");
+        node.dispose();
     }
 }

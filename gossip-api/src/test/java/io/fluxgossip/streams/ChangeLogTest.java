@@ -7,6 +7,7 @@ import io.fluxgossip.node.loop.Deliveries;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.node.stream.LoggedChange;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.table.HashTrie;
 import io.fluxgossip.protocol.table.StoreSnapshot;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ class ChangeLogTest {
     private final SteppedScheduler timers = new SteppedScheduler();
     private final SteppedScheduler delivery = new SteppedScheduler();
     private final Map<String, Integer> store = new ConcurrentHashMap<>();
-    private HashTrie<String, Integer> trie = HashTrie.empty();
+    private HashTrie<String, Supplier<Integer>> trie = HashTrie.empty();
     private final Delivery steps = Deliveries.on(timers, delivery);
     private final ChangeLog<String, Integer> log = logOn(steps);
 
@@ -56,12 +56,11 @@ class ChangeLogTest {
             int retainedBytes) implements KeyChange<String, Integer> {}
 
     private ChangeLog<String, Integer> logOn(Delivery threads) {
-        Supplier<StoreSnapshot<String, Integer>> snapshots = () -> {
-            HashTrie<String, Integer> current = trie;
-            return new TrieSnapshot<>(() -> current, Function.identity());
-        };
+        Supplier<StoreSnapshot<String, Integer>> snapshots = () -> TrieSnapshot.of(trie);
         return new ChangeLog<>(
-                new ChangeLog.Source<>(store::get, value -> true, snapshots), threads, threads::runInLoop);
+                new ChangeLog.Source<>(store::get, value -> true, snapshots),
+                Deliveries.budgetOn(threads),
+                threads::runInLoop);
     }
 
     private static Flux<Event> events(ChangeLog<String, Integer> log, boolean updatesOnly) {
@@ -135,8 +134,8 @@ class ChangeLogTest {
 
     private void put(ChangeLog<String, Integer> target, String key, @Nullable Integer value) {
         Integer previous = value == null ? store.remove(key) : store.put(key, value);
-        trie = trie.with(key, value);
-        target.append(List.of(new Written(key, previous, value, valueBytes)));
+        trie = trie.with(key, value == null ? null : () -> value);
+        target.append(new LoggedChange<>(new Written(key, previous, value, valueBytes)));
     }
 
     private View subscribe() {
@@ -244,6 +243,64 @@ class ChangeLogTest {
             }
         }
         assertThat(view.state).hasSize(2_000);
+    }
+
+    /** Busy keys are replaced, or alternate between a value and none, ten times for each element. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, false", "1, 0, true", "20, 0, false", "20, 0, true", "20, 1000000, false"})
+    void changedKeyWaitsForOnePassOverTheBusyKeys(int busyKeys, int bytes, boolean alternates) {
+        valueBytes = bytes;
+        View view = subscribe();
+        SplittableRandom random = new SplittableRandom(1);
+        int writes = 0;
+        for (int round = 1; round <= 50; round++) {
+            put("quiet", round);
+            for (int element = 0; element < busyKeys + 2; element++) {
+                for (int i = 0; i < 10; i++) {
+                    writes++;
+                    put("busy" + random.nextInt(busyKeys), alternates && random.nextBoolean() ? null : writes);
+                }
+                view.request(1);
+                runAll();
+            }
+            assertThat(view.state).containsEntry("quiet", round);
+        }
+    }
+
+    @Test
+    void subscriberThatIs8000ChangesBehindKeepsTheirOrderBesideAStalledOne() {
+        subscribe(/* updatesOnly= */ true);
+        View view = subscribe(/* updatesOnly= */ true);
+        List<String> written = new ArrayList<>();
+        for (int i = 1; i <= 80_000; i++) {
+            written.add("k" + i);
+            put("k" + i, i);
+            if (i % 8_000 == 0) {
+                view.request(8_000);
+                runAll();
+            }
+        }
+
+        assertThat(view.order).isEqualTo(written);
+    }
+
+    @Test
+    void newSubscriberIsCaughtUpAfterTheExistingKeysBesideAStalledOne() {
+        put("a", 0);
+        put("b", 0);
+        subscribe().request(1);
+        runAll();
+        for (int i = 1; i <= 1_000; i++) {
+            put("a", i);
+        }
+        View view = subscribe();
+        for (int i = 1_001; i <= 1_003; i++) {
+            put("a", i);
+            view.request(1);
+            runAll();
+        }
+
+        assertThat(view.caughtUp).isTrue();
     }
 
     @Test

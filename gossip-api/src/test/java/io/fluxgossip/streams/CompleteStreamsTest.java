@@ -6,17 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.Watch;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -147,6 +151,43 @@ class CompleteStreamsTest {
             cluster.node("n1").close();
             cluster.advance(ofSeconds(1));
             assertThat(mirror).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void slowStreamsEndWithWhatHadChangedWhilePeersGoOnWriting() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> topics = cluster.topics(SPEC);
+            List<EventTopic<String>> events = cluster.topics(TopicSpec.events("e", Codec.utf8()));
+            Topic<String, String> topic = topics.get(1);
+            List<CompletableFuture<String>> outputs = Stream.<Flux<?>>of(
+                            topic.changes(),
+                            topic.changes(Watch.prefix("k")),
+                            topic.changes(Watch.keys("k1", "k2")),
+                            topic.value("k1"),
+                            topic.states(),
+                            topic.view().states(),
+                            topic.view().diffs(Duration.ofMillis(1)),
+                            events.get(1).payloads())
+                    .map(stream -> stream.delayElements(Duration.ofMillis(100), cluster.scheduler())
+                            .map(String::valueOf)
+                            .collect(Collectors.joining())
+                            .toFuture())
+                    .toList();
+
+            for (int tick = 0; tick < 150; tick++) {
+                String value = (tick < 40 ? "early" : "late") + tick;
+                topics.get(0).putAll(Map.of("k1", value, "k2", value)).block();
+                events.get(0).publish(value).block();
+                cluster.advance(Duration.ofMillis(50));
+                if (tick == 40) {
+                    cluster.node("n2").completeStreams();
+                }
+            }
+
+            assertThat(outputs)
+                    .allSatisfy(
+                            output -> assertThat(output.getNow("still open")).contains("late"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.fixtures.TestNodes;
@@ -17,13 +18,16 @@ import io.fluxgossip.node.loop.Deliveries;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
+import io.fluxgossip.node.stream.LoggedChange;
 import io.fluxgossip.node.stream.PartialLogs;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.table.TrieSnapshot;
+import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.AbstractSet;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Measures what subscribers cost a writer, in bytes allocated by the writing thread, which do not depend on machine
@@ -98,6 +104,47 @@ class StreamCostsTest {
         assertThat(bytesPerPut()).as("not a byte for each").isLessThan(alone + watchers);
     }
 
+    @Test
+    void noSingleWriteDoesTheWorkOfStalledWatchers() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> prices = cluster.topics(TestNodes.SPEC).get(0);
+            for (int client = 0; client < 300; client++) {
+                prices.changes(Watch.keys("index", "own" + client))
+                        .concatMap(change -> Mono.never())
+                        .subscribe();
+            }
+            cluster.advance(Duration.ofSeconds(1));
+
+            for (int i = 0; i < 20_000; i++) {
+                assertThat(Allocations.of(() -> prices.put("index", "1").block(LIMIT)))
+                        .isLessThan(4 << 20);
+            }
+        }
+    }
+
+    private static long bytesOfBarrier(int keys) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> routes = cluster.topics(TestNodes.SPEC).get(0);
+            routes.putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, "v")))
+                    .subscribe();
+            long least = Long.MAX_VALUE;
+            for (int i = 0; i < 3; i++) {
+                cluster.advance(Duration.ofSeconds(5));
+                least = Math.min(
+                        least,
+                        Allocations.of(() -> cluster.runUntil(routes.put("eu", "v")
+                                .then(routes.converged().next())
+                                .toFuture()::isDone)));
+            }
+            return least;
+        }
+    }
+
+    @Test
+    void barrierOnTenTimesTheKeysAllocatesAtMostTwiceAsMuch() {
+        assertThat(bytesOfBarrier(50_000)).isLessThan(2 * bytesOfBarrier(5_000));
+    }
+
     /** A set of one key that counts calls of {@code contains}. */
     private static final class CountingKeySet extends AbstractSet<Bytes> {
         private final Bytes key;
@@ -137,7 +184,8 @@ class StreamCostsTest {
         Delivery delivery = Deliveries.on(steps, steps);
         ChangeLog.Source<Bytes, Entry> source =
                 new ChangeLog.Source<>(store, Entry::isShown, () -> TrieSnapshot.of(Stream.<Entry>empty(), Entry::key));
-        PartialLogs logs = new PartialLogs(part -> new ChangeLog<>(source, delivery, delivery::runInLoop));
+        PartialLogs logs = new PartialLogs(part -> new PartialLogs.PartLog(
+                new ChangeLog<>(source, Deliveries.budgetOn(delivery), delivery::runInLoop), change -> {}));
         for (int i = 0; i < 1_000; i++) {
             PartialLogs.Part part = new PartialLogs.Part.Keys(new CountingKeySet(Bytes.utf8("k" + i), containsCalls));
             logs.<String>flux(
@@ -146,7 +194,7 @@ class StreamCostsTest {
         }
         steps.runAll();
         int before = reads.get();
-        logs.append(new Update(Bytes.utf8("k7"), null, null, false));
+        logs.append(new LoggedChange<>(new Update(Bytes.utf8("k7"), null, null, false)));
         steps.runAll();
         assertThat(reads.get() - before).isEqualTo(1);
         assertThat(containsCalls).hasValue(0);

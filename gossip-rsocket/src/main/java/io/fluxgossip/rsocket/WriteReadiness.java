@@ -1,16 +1,17 @@
 package io.fluxgossip.rsocket;
 
+import io.fluxgossip.node.loop.RealTimer;
 import io.fluxgossip.protocol.message.Delta;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.AbstractNioChannel;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.netty.Connection;
 
 /**
@@ -64,7 +65,7 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
      */
     private void pause(long nanos) {
         if (socket.channel() instanceof AbstractNioChannel) {
-            Schedulers.parallel().schedule(() -> loop.execute(this::awaitRoom), nanos, TimeUnit.NANOSECONDS);
+            RealTimer.runLater(() -> loop.execute(this::awaitRoom), Duration.ofNanos(nanos));
         } else {
             Future<?> unused = loop.schedule(this::awaitRoom, nanos, TimeUnit.NANOSECONDS);
         }

@@ -137,7 +137,6 @@ final class MeteredCluster implements AutoCloseable {
         seeds = size;
     }
 
-
     private static String name(int index) {
         return "pod-" + (1_000 + index);
     }
@@ -185,9 +184,6 @@ final class MeteredCluster implements AutoCloseable {
     void roundTrip(Duration time) {
         cluster.latency(time.dividedBy(2));
     }
-
-
-
 
     // Time
 

@@ -19,12 +19,12 @@ public record Sample(String key, long number, int bytes) {
     public static final Codec<Sample> CODEC = new Codec<>() {
         @Override
         public Bytes encode(Sample sample) {
-            return Bytes.copyOf(sample.encode());
+            return Bytes.wrap(sample.encode());
         }
 
         @Override
         public Sample decode(Bytes encoded) {
-            return Sample.decode(encoded.toArray());
+            return Sample.decode(encoded.asByteBuffer());
         }
     };
 
@@ -37,9 +37,11 @@ public record Sample(String key, long number, int bytes) {
                 .array();
     }
 
-    private static Sample decode(byte[] encoded) {
-        String key = new String(encoded, Long.BYTES + 1, encoded[Long.BYTES], StandardCharsets.UTF_8);
-        return new Sample(key, ByteBuffer.wrap(encoded).getLong(), encoded.length);
+    private static Sample decode(ByteBuffer encoded) {
+        long number = encoded.getLong();
+        byte[] name = new byte[encoded.get()];
+        encoded.get(name);
+        return new Sample(new String(name, StandardCharsets.UTF_8), number, encoded.limit());
     }
 
     /** Returns the values that a stream of changes puts. */

@@ -102,7 +102,7 @@ public final class Connections {
      */
     public Session connected(Transport.Connection connection) {
         Session session = new Session(loop, connection, this::isCurrent);
-        loop.run(() -> {
+        loop.background().run(() -> {
             if (loop.isClosed()) {
                 session.connection().close("node " + loop.id() + " is closed");
             } else {
@@ -148,7 +148,8 @@ public final class Connections {
             session.connection().finish(REDUNDANT_REASON);
         } else {
             redundantSessions.add(session);
-            loop.schedule(() -> loop.submit(() -> closeUnlessCurrent(session)), REDUNDANT_CLOSE_DELAY_MILLIS);
+            loop.schedule(
+                    () -> loop.background().submit(() -> closeUnlessCurrent(session)), REDUNDANT_CLOSE_DELAY_MILLIS);
         }
     }
 
@@ -159,7 +160,7 @@ public final class Connections {
     }
 
     private void onDisconnected(Session session) {
-        loop.submit(() -> {
+        loop.background().submit(() -> {
             redundantSessions.remove(session);
             if (sessions.remove(session.peer(), session)) {
                 loop.perform(core.linkDown(loop.now(), session.peer()));
@@ -203,11 +204,11 @@ public final class Connections {
         }
         Session existing = sessions.get(peer);
         if (existing != null) {
-            loop.submitInput(now -> linkUp(now, existing));
+            loop.background().submitInput(now -> linkUp(now, existing));
         } else if (address.isEmpty() || !refusedAddresses.mayDial(address, loop.now())) {
-            loop.submitInput(now -> core.unreachable(now, peer));
+            loop.background().submitInput(now -> core.unreachable(now, peer));
         } else if (isAddressOfConnectedPeer(address, activeDialer)) {
-            loop.submitInput(now -> core.addressTaken(now, peer));
+            loop.background().submitInput(now -> core.addressTaken(now, peer));
         } else {
             dial(peer, address, activeDialer);
         }
@@ -238,12 +239,12 @@ public final class Connections {
                 .contextWrite(DroppedErrors.logAtDebugLevel())
                 .subscribe(
                         connection -> {
-                            loop.submit(() -> refusedAddresses.recordSuccess(address));
+                            loop.background().submit(() -> refusedAddresses.recordSuccess(address));
                             if (!connection.peer().node().equals(peer)) {
-                                loop.submitInput(now -> core.addressTaken(now, peer));
+                                loop.background().submitInput(now -> core.addressTaken(now, peer));
                             }
                         },
-                        failure -> loop.submitInput(now -> {
+                        failure -> loop.background().submitInput(now -> {
                             boolean isHandshakeRefused = failure instanceof ConnectionRefusedException;
                             boolean isPortClosed = failure instanceof ConnectException;
                             if (isHandshakeRefused && members.hasFailed(peer)) {
@@ -255,7 +256,7 @@ public final class Connections {
 
     /** Logs a failed attempt, unless the peer has connected meanwhile or is an observer, which may end at any time. */
     private void logDialFailure(NodeId peer, Address address, Throwable failure, Dialer activeDialer) {
-        loop.submit(() -> {
+        loop.background().submit(() -> {
             if (!sessions.containsKey(peer) && !members.isObserver(peer)) {
                 activeDialer.logFailureOnce(address, failure);
             }
@@ -280,14 +281,15 @@ public final class Connections {
 
     /** Emits the current connection to a member, and opens one if there is none. Safe from any thread. */
     public Mono<Transport.Connection> connectionTo(Member member) {
-        return loop.internalCall(() -> Optional.ofNullable(sessions.get(member.id())))
+        return loop.background()
+                .internalCall(() -> Optional.ofNullable(sessions.get(member.id())))
                 .flatMap(session -> session.isPresent()
                         ? Mono.just(session.get().connection())
                         : Objects.requireNonNull(dialer, "the node listens").connect(Address.parse(member.address())));
     }
 
     public Mono<List<Session>> currentSessions() {
-        return loop.internalCall(() -> List.copyOf(sessions.values()));
+        return loop.background().internalCall(() -> List.copyOf(sessions.values()));
     }
 
     /**

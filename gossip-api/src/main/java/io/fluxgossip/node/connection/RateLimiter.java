@@ -42,7 +42,7 @@ public final class RateLimiter {
      * arrives while this one waits.
      */
     Mono<Void> acquire() {
-        return Mono.create(sink -> loop.submit(() -> {
+        return Mono.create(sink -> loop.background().submit(() -> {
             if (waitingRequest == null && hasToken()) {
                 takeToken();
                 sink.success();
@@ -51,7 +51,7 @@ public final class RateLimiter {
             MonoSink<Void> older = waitingRequest;
             waitingRequest = sink;
             if (older == null) {
-                loop.schedule(() -> loop.submit(this::admitWaitingRequest), millisUntilToken());
+                loop.schedule(() -> loop.background().submit(this::admitWaitingRequest), millisUntilToken());
             } else {
                 older.error(new OverloadedException("more than " + REQUESTS_PER_SECOND
                         + " requests per second came from " + peer + "; only the newest of them waits"));

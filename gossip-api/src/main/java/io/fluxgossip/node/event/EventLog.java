@@ -16,7 +16,7 @@ import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.pipeline.BatchWriter;
-import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -72,11 +72,12 @@ public final class EventLog {
     private static final int ASYNC_INTERVALS_TO_REACH_ALL = 5;
 
     private final Loop loop;
-    private final Pipeline.Inlet inlet;
+    private final Inlet inlet;
     private final EntryCodec<?, ?> codec;
     private final Replica replica;
     private final Limits limits;
     private final ThrottledLog lossLog;
+    private final WaitingCalls.Account waitingEvents;
     private final Subscribers subscribers;
     private final LongAdder missedEvents = new LongAdder();
     private final long createdMillis;
@@ -92,12 +93,14 @@ public final class EventLog {
 
     private boolean isRetryScheduled;
 
-    public EventLog(Loop loop, Pipeline.Inlet inlet, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
+    public EventLog(Loop loop, Inlet inlet, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
         this.loop = loop;
         this.inlet = inlet;
         this.codec = codec;
         this.replica = replica;
         this.limits = limits;
+        this.waitingEvents = loop.parkedCalls()
+                .newAccount("topic '" + codec.topic() + "', which is full of events (maxBytes, keep),");
         this.lossLog = new ThrottledLog(loop::now, line -> LOG.warn("{}", line));
         this.createdMillis = loop.now();
         this.subscribers = new Subscribers(loop.delivery());
@@ -115,6 +118,8 @@ public final class EventLog {
 
         /** The permits of {@link WaitingCalls} that the batch holds while it waits for room. */
         private final int permits;
+
+        private WaitingCalls.Admission admission = WaitingCalls.Admission.REGULAR;
 
         private final long deadlineMillis;
 
@@ -207,10 +212,7 @@ public final class EventLog {
         Batch batch = new Batch(values, permits, loop.now() + MAX_WAIT.toMillis() + GRACE_MILLIS);
         boolean isFinished = waitingBatches.isEmpty() && tryWrite(batch);
         if (!isFinished) {
-            if (!loop.parkedCalls().acquire(permits, /* mayBlock= */ () -> false)) {
-                throw WaitingCalls.overloadError(
-                        "topic '" + codec.topic() + "', which is full of events (maxBytes, keep),");
-            }
+            batch.admission = waitingEvents.acquireOrThrow(permits, /* mayBlock= */ () -> false);
             batch.whenFinished = new OneTimeSignal();
             waitingBatches.add(batch);
             scheduleRetry();
@@ -277,7 +279,7 @@ public final class EventLog {
     private void dequeue(Batch batch) {
         assert loop.isWithin();
         if (waitingBatches.remove(batch)) {
-            loop.parkedCalls().release(batch.permits);
+            waitingEvents.release(batch.permits, batch.admission);
         }
     }
 

@@ -10,7 +10,9 @@ import io.fluxgossip.protocol.event.Sender;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,9 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
 
     /** The number of the last event of {@link #currentSender} to read before the next sender is selected. */
     private long lastNumberToRead;
+
+    /** The last readable number of each sender when the streams were completed; null before that. */
+    private volatile @Nullable Map<Sender, Long> finalNumbers;
 
     /** Creates the element for an event of a sender; null if the event is for other members. */
     @FunctionalInterface
@@ -104,7 +109,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
     private boolean selectNextSender(Senders openSenders) {
         if (sendersToScan.hasNext()) {
             currentSender = sendersToScan.next();
-            lastNumberToRead = position.lastReadable(currentSender);
+            lastNumberToRead = lastReadable(currentSender);
             return true;
         }
         Arrivals arrivals = openSenders.arrivals();
@@ -119,8 +124,28 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
         }
         nextArrivalIndex++;
         currentSender = arrival.sender();
-        lastNumberToRead = Math.min(arrival.number(), position.lastReadable(currentSender));
+        lastNumberToRead = Math.min(arrival.number(), lastReadable(currentSender));
         return true;
+    }
+
+    private long lastReadable(Sender sender) {
+        Map<Sender, Long> limits = finalNumbers;
+        return limits == null ? position.lastReadable(sender) : limits.getOrDefault(sender, 0L);
+    }
+
+    @Override
+    protected void markEnd() {
+        Senders openSenders = senders.get();
+        Map<Sender, Long> limits = new HashMap<>();
+        if (openSenders != null) {
+            openSenders.all().forEach(sender -> limits.put(sender, position.lastReadable(sender)));
+        }
+        finalNumbers = limits;
+    }
+
+    @Override
+    protected boolean hasReachedEnd(@Nullable Event<T> element) {
+        return element == null;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fluxgossip.Health;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.protocol.GossipCore;
@@ -13,7 +14,6 @@ import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import reactor.core.Disposable;
@@ -43,7 +43,10 @@ public final class ReadyGate {
 
     private final OneTimeSignal opened = new OneTimeSignal();
     private final AtomicBoolean isAwaited = new AtomicBoolean();
+    private final AtomicBoolean holdsWrites = new AtomicBoolean(true);
     private final Disposable.Swap readiness = Disposables.swap();
+    private final OrderedGate writes;
+    private final WaitingCalls.Account waitingWrites;
     private volatile boolean isOpen;
 
     public ReadyGate(Loop loop, GossipCore core, String topic, Supplier<Health> health) {
@@ -51,6 +54,9 @@ public final class ReadyGate {
         this.core = core;
         this.topic = topic;
         this.health = health;
+        this.waitingWrites = loop.parkedCalls().newAccount("topic '" + topic + "'");
+        this.writes = new OrderedGate(loop.delivery(), () -> {});
+        writes.hold();
     }
 
     /**
@@ -67,6 +73,7 @@ public final class ReadyGate {
                         isReady -> {
                             onReady.run();
                             isOpen = true;
+                            releaseWrites();
                             opened.complete();
                         },
                         this::fail));
@@ -80,6 +87,13 @@ public final class ReadyGate {
     public void fail(Throwable reason) {
         readiness.dispose();
         opened.fail(reason);
+        releaseWrites();
+    }
+
+    private void releaseWrites() {
+        if (holdsWrites.getAndSet(false)) {
+            writes.release();
+        }
     }
 
     private void queryMembersUnlessOpen() {
@@ -96,26 +110,33 @@ public final class ReadyGate {
     }
 
     /**
-     * Subscribes to a write when the topic is ready: at once on the calling thread if it is ready already, and later on
-     * a thread for subscribers otherwise. Fails with a {@link NotReadyException} after 30 s, and at once if too many
-     * calls are waiting.
+     * Subscribes to a write when the topic is ready: at once on the calling thread if it is ready already, and
+     * otherwise later on a thread for results, in the order of the calls. Fails with a {@link NotReadyException} after
+     * 30 s, and at once if too many calls are waiting.
      */
     public <T> Mono<T> runWhenOpen(Mono<T> write) {
         return Mono.defer(() -> {
             queryMembersUnlessOpen();
+            Thread caller = Thread.currentThread();
             // In a simulated cluster the caller drives the virtual time, so blocking on the result would never end.
-            if (!isOpen && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-                time.runUntil(() -> isOpen || loop.isClosed(), MAX_WAIT);
+            if (writes.holdsBack(caller) && loop.timers() instanceof SteppedTime time && time.isStanding()) {
+                time.runUntil(() -> !writes.holdsBack(caller) || loop.isClosed(), MAX_WAIT);
             }
-            if (isOpen) {
+            if (isOpen && !writes.holdsBack(caller)) {
                 return write;
             }
-            Mono<Void> ready = whenOpen().timeout(MAX_WAIT, Mono.error(this::notReadyError), loop.timers());
-            BooleanSupplier mayBlock = () -> false;
-            return loop.parkedCalls()
-                    .withPermits(ready, WaitingCalls.permitsFor(0), mayBlock, topic)
-                    .then(write);
+            return writes.inTurn(
+                    caller, Mono.defer(() -> isOpen ? write : opened.asMono().then(write)), this::limitWait);
         });
+    }
+
+    private Mono<Void> limitWait(Mono<Void> turn) {
+        Mono<Long> stillNotReady =
+                Mono.delay(MAX_WAIT, loop.timers()).flatMap(due -> isOpen ? Mono.never() : Mono.just(due));
+        return waitingWrites.withPermits(
+                turn.timeout(stillNotReady, Mono.error(this::notReadyError)),
+                WaitingCalls.permitsFor(0),
+                () -> isOpen && loop.mayBlock());
     }
 
     private NotReadyException notReadyError() {

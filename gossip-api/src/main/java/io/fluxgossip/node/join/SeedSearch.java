@@ -102,9 +102,9 @@ public final class SeedSearch {
      * @return the subscription to the source
      */
     public Disposable start(Seeds source, Dialer nodeDialer) {
-        LookedUpSeeds.NodeContext lookups =
-                new LookedUpSeeds.NodeContext(loop.timers(), failure -> loop.submit(() -> lookupFailure = failure));
-        loop.submit(() -> dialer = nodeDialer);
+        LookedUpSeeds.NodeContext lookups = new LookedUpSeeds.NodeContext(
+                loop.timers(), failure -> loop.background().submit(() -> lookupFailure = failure));
+        loop.background().submit(() -> dialer = nodeDialer);
         return source.addresses()
                 .onErrorResume(failure -> {
                     String reason = GossipException.reasonOf(failure);
@@ -114,7 +114,7 @@ public final class SeedSearch {
                 })
                 .contextWrite(lookups::addTo)
                 .contextWrite(DroppedErrors.logAtDebugLevel())
-                .subscribe(addresses -> loop.submit(() -> replaceSeeds(addresses)));
+                .subscribe(addresses -> loop.background().submit(() -> replaceSeeds(addresses)));
     }
 
     /** Replaces the list of seeds. New ones are tried at once; those that remain keep their timers and results. */
@@ -157,14 +157,14 @@ public final class SeedSearch {
         } else if (seed.failure != null && !isOwnTurn(1)) {
             scheduleRetry(seed);
         } else if (pendingDials >= MAX_CONCURRENT_DIALS) {
-            loop.schedule(() -> loop.submit(() -> trySeed(seed)), Backoff.SEARCH.millis(0));
+            loop.schedule(() -> loop.background().submit(() -> trySeed(seed)), Backoff.SEARCH.millis(0));
         } else {
             pendingDials++;
             dialer().connect(seed.address)
                     .contextWrite(DroppedErrors.logAtDebugLevel())
                     .subscribe(
-                            connection -> loop.submit(() -> onDialFinished(seed, null)),
-                            failure -> loop.submit(() -> onDialFinished(seed, failure)));
+                            connection -> loop.background().submit(() -> onDialFinished(seed, null)),
+                            failure -> loop.background().submit(() -> onDialFinished(seed, failure)));
         }
     }
 
@@ -182,7 +182,7 @@ public final class SeedSearch {
 
     private void scheduleRetry(Seed seed) {
         seed.attemptsWhileAlone = isAlone() ? seed.attemptsWhileAlone + 1 : 0;
-        loop.schedule(() -> loop.submit(() -> trySeed(seed)), pauseMillis(seed.attemptsWhileAlone - 1));
+        loop.schedule(() -> loop.background().submit(() -> trySeed(seed)), pauseMillis(seed.attemptsWhileAlone - 1));
     }
 
     /** Returns a random pause between half of the current maximum and that maximum. */
@@ -202,7 +202,7 @@ public final class SeedSearch {
         if (!forgotten.isEmpty() && isOwnTurn(forgotten.size())) {
             dialOneOf(forgotten);
         }
-        loop.schedule(() -> loop.submit(this::dialForgottenMember), pauseMillis(Integer.MAX_VALUE));
+        loop.schedule(() -> loop.background().submit(this::dialForgottenMember), pauseMillis(Integer.MAX_VALUE));
     }
 
     /**
@@ -212,9 +212,10 @@ public final class SeedSearch {
     private void dialOtherAddressOf(Address seed) {
         dialer().resolve(seed)
                 .subscribe(
-                        addresses -> loop.submit(() -> dialOneOf(addresses.stream()
-                                .filter(address -> !address.equals(seed) && isWorthDialling(address))
-                                .toList())),
+                        addresses -> loop.background()
+                                .submit(() -> dialOneOf(addresses.stream()
+                                        .filter(address -> !address.equals(seed) && isWorthDialling(address))
+                                        .toList())),
                         failure -> LOG.debug("{} cannot be resolved: {}", seed, GossipException.reasonOf(failure)));
     }
 

@@ -218,7 +218,7 @@ public final class JournalWriter {
         } else {
             isWriteScheduled = true;
             loop.schedule(
-                    () -> loop.submit(() -> {
+                    () -> loop.background().submit(() -> {
                         isWriteScheduled = false;
                         writeChanges();
                     }),
@@ -299,14 +299,14 @@ public final class JournalWriter {
         pendingAppend = stored;
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
                 .subscribe(
-                        size -> loop.submit(() -> {
+                        size -> loop.background().submit(() -> {
                             isAppending = false;
                             if (!isFinished) {
                                 pendingAppend = Mono.empty();
                                 onStored.accept(size);
                             }
                         }),
-                        error -> loop.submit(() -> onFailure(error)));
+                        error -> loop.background().submit(() -> onFailure(error)));
     }
 
     private void recordAppendTime(long nanos) {
@@ -386,7 +386,8 @@ public final class JournalWriter {
     private void completeGeneration() {
         isGenerationComplete = true;
         olderGenerationsBytes = 0;
-        journal.forget(topic, generation).subscribe(null, error -> loop.submit(() -> onFailure(error)));
+        journal.forget(topic, generation)
+                .subscribe(null, error -> loop.background().submit(() -> onFailure(error)));
     }
 
     /** Fails the waiting callers, and starts over: after a pause, a new cursor writes all entries again. */
@@ -473,7 +474,7 @@ public final class JournalWriter {
 
     /** Appends one piece of changes and forces it to the disk, and emits whether more pieces follow. */
     private Mono<Boolean> appendRemainingPiece() {
-        return Mono.<State>create(sink -> loop.run(() -> sink.success(changeCursor.next(loop.now()))))
+        return Mono.<State>create(sink -> loop.background().run(() -> sink.success(changeCursor.next(loop.now()))))
                 .flatMap(piece -> {
                     boolean isSkipped = canSkip(piece);
                     isBatchEnded = piece.last();

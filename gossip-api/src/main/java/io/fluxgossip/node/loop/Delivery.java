@@ -2,6 +2,7 @@ package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.InlineKey;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -15,10 +16,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.Scannable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -51,10 +54,10 @@ public final class Delivery implements Scheduler {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Time after which rejected tasks are offered again, and after which another thread emits a postponed result. */
-    private static final long RETRY_MILLIS = 10;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
 
     /** Time between two checks whether the scheduler of the application was disposed. */
-    private static final long WATCH_MILLIS = 100;
+    private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
 
     /** Number of results that one thread emits within each other before it lets its stack unwind. */
     private static final int MAX_NESTED_RESULTS = 16;
@@ -73,6 +76,8 @@ public final class Delivery implements Scheduler {
     private final SerialLoop loop;
     private final UserThreads subscriberThreads;
     private final UserThreads resultThreads;
+    private final Executor internalThreads;
+    private final BiConsumer<Runnable, Duration> realTimer;
     private final List<UserThreads> furtherThreads = new CopyOnWriteArrayList<>();
     private final ThrottledLog rejectionLog;
 
@@ -87,15 +92,29 @@ public final class Delivery implements Scheduler {
     private volatile boolean isClosed;
 
     /** @param applicationScheduler null to use the threads of the node */
-    Delivery(String node, Scheduler timers, @Nullable Scheduler applicationScheduler, SerialLoop loop) {
+    Delivery(
+            String node,
+            Scheduler timers,
+            @Nullable Scheduler applicationScheduler,
+            SerialLoop loop,
+            BiConsumer<Runnable, Duration> realTimer) {
+        this.realTimer = realTimer;
         this.node = node;
         this.timers = timers;
         this.applicationScheduler = applicationScheduler;
         this.loop = loop;
         this.subscriberThreads = new UserThreads("gossip-" + node + "-subscribers");
         this.resultThreads = new UserThreads("gossip-" + node + "-answers");
+        this.internalThreads = hasThreads(timers) ? newThreads("streams") : this::executeOnTimers;
         this.rejectionLog =
                 new ThrottledLog(() -> timers.now(TimeUnit.MILLISECONDS), line -> LOG.warn("{}: {}", node, line));
+    }
+
+    /**
+     * Returns whether a scheduler is one of Reactor's pools. Any other may be virtual time, which must see all work.
+     */
+    private static boolean hasThreads(Scheduler timers) {
+        return Scannable.from(timers).scanOrDefault(Scannable.Attr.CAPACITY, 0) > 0;
     }
 
     /** Wakes threads for the work that the turn has queued. */
@@ -108,6 +127,11 @@ public final class Delivery implements Scheduler {
     /** Runs a task of a stream within the loop, also when the node is closed. */
     public void runInLoop(Runnable task) {
         loop.run(task);
+    }
+
+    /** Works like {@link #runInLoop}, but runs the task before those that are queued. */
+    public void runFirstInLoop(Runnable task) {
+        loop.runFirst(task);
     }
 
     /** Lets the threads end as soon as they are idle. Later work still runs. */
@@ -138,6 +162,10 @@ public final class Delivery implements Scheduler {
         if (applicationScheduler == timers || applicationScheduler == Schedulers.immediate()) {
             return this::schedule;
         }
+        return newThreads(purpose);
+    }
+
+    private UserThreads newThreads(String purpose) {
         UserThreads threads = new UserThreads("gossip-" + node + "-" + purpose);
         furtherThreads.add(threads);
         return threads;
@@ -165,7 +193,7 @@ public final class Delivery implements Scheduler {
     /** A scheduler that is disposed drops its queued tasks without notice, so this checks for that while any wait. */
     private void watch(Scheduler scheduler) {
         if (!unstarted.isEmpty() && !isWatching.get() && isWatching.compareAndSet(false, true)) {
-            UserThreads.runLater(
+            realTimer.accept(
                     () -> {
                         isWatching.set(false);
                         if (scheduler.isDisposed()) {
@@ -174,7 +202,7 @@ public final class Delivery implements Scheduler {
                             watch(scheduler);
                         }
                     },
-                    WATCH_MILLIS);
+                    WATCH_PAUSE);
         }
     }
 
@@ -196,7 +224,7 @@ public final class Delivery implements Scheduler {
 
     private void scheduleRetry() {
         if (isRetryScheduled.compareAndSet(false, true)) {
-            UserThreads.runLater(() -> resultThreads.execute(this::retryOnce), RETRY_MILLIS);
+            realTimer.accept(() -> resultThreads.execute(this::retryOnce), RETRY_PAUSE);
         }
     }
 
@@ -222,7 +250,7 @@ public final class Delivery implements Scheduler {
      */
     @Override
     public Disposable schedule(Runnable task) {
-        Runnable work = Schedulers.onSchedule(task);
+        Runnable work = Schedulers.onSchedule(() -> WaitingCalls.deliverResult(task));
         if (applicationScheduler == null) {
             execute(resultThreads, work);
         } else {
@@ -273,6 +301,11 @@ public final class Delivery implements Scheduler {
         }
     }
 
+    /** Returns the threads for results, even if the application has a scheduler, whose threads may all wait for one. */
+    public Scheduler resultScheduler() {
+        return Schedulers.fromExecutor(work -> execute(resultThreads, () -> WaitingCalls.deliverResult(work)));
+    }
+
     /**
      * Emits a result on the calling thread. A caller that makes its next call from each result would overflow its
      * stack, so deeply nested results wait until the outermost one has returned. If the thread blocks for such a
@@ -285,7 +318,7 @@ public final class Delivery implements Scheduler {
                 POSTPONED.set(new ArrayDeque<>());
             }
             Objects.requireNonNull(POSTPONED.get()).add(call::emitOnce);
-            UserThreads.runLater(call::emitElsewhere, RETRY_MILLIS);
+            realTimer.accept(call::emitElsewhere, RETRY_PAUSE);
             return;
         }
         depth[0]++;
@@ -315,7 +348,7 @@ public final class Delivery implements Scheduler {
 
     /** Creates a task that runs no code of the application, and must go on even if all subscribers are blocked. */
     public Task internalTask(BooleanSupplier work) {
-        return task(this::executeOnTimers, work);
+        return task(internalThreads, work);
     }
 
     public Task task(Executor threads, BooleanSupplier work) {

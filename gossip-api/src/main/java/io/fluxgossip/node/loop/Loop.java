@@ -5,6 +5,7 @@ import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.time.SteppedTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -12,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,8 @@ import reactor.util.Loggers;
 /**
  * Serializes all access to the protocol core of a node, and provides the node's clock, timers and schedulers.
  *
- * <p>Invariant: one task runs "within the loop" at a time, in the order of submission. The loop has no thread of
+ * <p>Invariant: one task runs "within the loop" at a time, in the order of submission; the work of the {@link
+ * #background()} has an order of its own. The loop has no thread of
  * its own: see {@link SerialLoop}. Code of the application runs on {@link #delivery()}; only inline subscribers run
  * within the loop.
  *
@@ -62,10 +65,14 @@ public final class Loop {
     private final Runnable beforeEachInput;
     private final BooleanSupplier mayBlock = this::mayBlock;
 
-    /** Bounds the calls of the application that are queued for the loop. */
+    /** Bounds the calls of the application that wait for the loop, or for the delivery of their result. */
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
     private final WaitingCalls parkedCalls = new WaitingCalls();
+
+    private final WaitingCalls.Account callsOfNode;
+    private final Entrance afterCalls = new Entrance(SerialLoop.Lane.CALLS);
+    private final Entrance background = new Entrance(SerialLoop.Lane.BACKGROUND);
 
     /** Runs the delayed tasks of the node. Closing the node cancels them. */
     private final Scheduler.Worker timerWorker;
@@ -99,7 +106,18 @@ public final class Loop {
             @Nullable Scheduler delivery,
             Runnable beforeEachInput,
             Runnable afterEachTurn) {
+        this(id, timers, delivery, beforeEachInput, afterEachTurn, RealTimer::runLater);
+    }
+
+    Loop(
+            NodeId id,
+            Scheduler timers,
+            @Nullable Scheduler delivery,
+            Runnable beforeEachInput,
+            Runnable afterEachTurn,
+            BiConsumer<Runnable, Duration> realTimer) {
         this.beforeEachInput = beforeEachInput;
+        this.callsOfNode = waitingCalls.newAccount("node " + id);
         this.id = id;
         this.timers = timers;
 
@@ -108,7 +126,7 @@ public final class Loop {
         this.startNanos = timers.now(TimeUnit.NANOSECONDS);
         this.overflowThreads = new UserThreads("gossip-" + id.name() + "-loop");
         this.serialLoop = new SerialLoop(() -> endTurn(afterEachTurn), overflowThreads);
-        this.delivery = new Delivery(id.name(), timers, delivery, serialLoop);
+        this.delivery = new Delivery(id.name(), timers, delivery, serialLoop, realTimer);
     }
 
     private void endTurn(Runnable afterEachTurn) {
@@ -156,6 +174,11 @@ public final class Loop {
      */
     public WaitingCalls parkedCalls() {
         return parkedCalls;
+    }
+
+    /** Returns the limit for the calls of {@link #callUpdate}. */
+    public WaitingCalls waitingCalls() {
+        return waitingCalls;
     }
 
     public boolean isClosed() {
@@ -222,31 +245,71 @@ public final class Loop {
 
     /** Runs a task within the loop, also when the node is closed. */
     public void run(Runnable task) {
-        serialLoop.run(() -> {
-            isStatusCheckDue = true;
-            task.run();
-        });
+        afterCalls.run(task);
     }
 
     /** Runs a task within the loop, unless the node is closed. */
     public void submit(Runnable task) {
-        serialLoop.run(() -> {
-            if (!closed) {
-                isStatusCheckDue = true;
-                beforeEachInput.run();
-                task.run();
-            }
-        });
+        afterCalls.submit(task);
     }
 
     /** Runs an input of the core with the current time, and performs its effects, unless the node is closed. */
     public void submitInput(LongFunction<List<Effect>> input) {
-        submit(() -> perform(input.apply(now())));
+        afterCalls.submitInput(input);
     }
 
-    /** Runs an input like {@link #submitInput}, but requests no status check: it only transfers entries. */
+    /**
+     * Returns the entrance for connections, their frames, timers and journals. Such work takes turns with the calls of
+     * the application, instead of waiting behind all of them.
+     */
+    public Entrance background() {
+        return background;
+    }
+
+    /** Submits work to one lane of the loop. Each method works like that of {@link Loop} with its name. */
+    public final class Entrance {
+
+        private final SerialLoop.Lane lane;
+
+        private Entrance(SerialLoop.Lane lane) {
+            this.lane = lane;
+        }
+
+        public void run(Runnable task) {
+            serialLoop.run(lane, () -> {
+                isStatusCheckDue = true;
+                task.run();
+            });
+        }
+
+        public void submit(Runnable task) {
+            serialLoop.run(lane, () -> {
+                if (!closed) {
+                    isStatusCheckDue = true;
+                    beforeEachInput.run();
+                    task.run();
+                }
+            });
+        }
+
+        public void submitInput(LongFunction<List<Effect>> input) {
+            submit(() -> perform(input.apply(now())));
+        }
+
+        public <T> Mono<T> internalCall(Callable<T> work) {
+            return Mono.create(sink -> run(() -> {
+                try {
+                    sink.success(callUnlessClosed(work));
+                } catch (Throwable failure) {
+                    sink.error(failure);
+                }
+            }));
+        }
+    }
+
+    /** Runs an input in the {@link #background()}, and requests no status check: it only transfers entries. */
     public void submitUpdate(LongFunction<List<Effect>> input) {
-        serialLoop.run(() -> performUnlessClosed(input));
+        serialLoop.run(SerialLoop.Lane.BACKGROUND, () -> performUnlessClosed(input));
     }
 
     /**
@@ -315,32 +378,25 @@ public final class Loop {
      * threads of the application cannot delay it. Therefore no code of the application may be downstream.
      */
     public <T> Mono<T> internalCall(Callable<T> work) {
-        return Mono.create(sink -> run(() -> {
-            try {
-                sink.success(callUnlessClosed(work));
-            } catch (Throwable failure) {
-                sink.error(failure);
-            }
-        }));
+        return afterCalls.internalCall(work);
     }
 
     /**
-     * Runs a call on behalf of the application; see {@link Delivery} for the thread on which the result is emitted. A
-     * caller that may block waits a moment for a busy loop, and runs the call itself. Other calls are queued. At the
-     * limit of {@link WaitingCalls} it blocks, and the call of any other caller fails.
+     * Runs a call on behalf of the application; see {@link Delivery} for the thread on which the result is emitted. If
+     * the loop is busy, the call is queued, within the limit of {@link WaitingCalls}.
      */
     public <T> Mono<T> call(Callable<T> work) {
-        return callUpdate(withStatusCheck(work), 1);
+        return callUpdate(withStatusCheck(work), callsOfNode, 1);
     }
 
     /**
      * Runs a call like {@link #call}, but requests no status check.
      *
-     * @param permits the share of the {@link WaitingCalls} limit that the call holds while it is queued; 0 for a
+     * @param permits the share of the {@link WaitingCalls} limit that the call holds while it waits; 0 for a
      *     step of work that was accepted earlier, which is never refused or delayed
      */
-    public <T> Mono<T> callUpdate(Callable<T> work, int permits) {
-        return Mono.create(sink -> start(new Call<>(work, sink, /* isWait= */ false), permits));
+    public <T> Mono<T> callUpdate(Callable<T> work, WaitingCalls.Account account, int permits) {
+        return Mono.create(sink -> start(new Call<>(work, sink, account, permits, /* isWait= */ false)));
     }
 
     /**
@@ -348,23 +404,18 @@ public final class Loop {
      * {@link #delivery()}.
      */
     public <T> Mono<T> callForSubscriber(Callable<T> work) {
-        return Mono.create(sink -> start(new Call<>(withStatusCheck(work), sink, /* isWait= */ true), 0));
+        return Mono.create(sink -> start(new Call<>(withStatusCheck(work), sink, callsOfNode, 0, /* isWait= */ true)));
     }
 
-    private void start(Call<?> call, int permits) {
+    private void start(Call<?> call) {
         serialLoop.reserveStack();
-        if (!serialLoop.tryRunDirectly(call, permits == 0 ? () -> false : mayBlock)) {
-            if (!waitingCalls.acquire(permits, mayBlock)) {
-                call.sink.error(WaitingCalls.overloadError("node " + id));
+        if (!serialLoop.tryRunDirectly(call)) {
+            call.admission = call.account.acquire(call.permits, mayBlock);
+            if (call.admission == WaitingCalls.Admission.REFUSED) {
+                call.sink.error(call.account.overloadError());
                 return;
             }
-            serialLoop.runReserved(() -> {
-                waitingCalls.release(permits);
-                call.run();
-            });
-            if (permits > 0 && mayBlock()) {
-                serialLoop.slowDownCaller();
-            }
+            serialLoop.runReserved(call);
         }
         if (call.steps.incrementAndGet() == Call.READY) {
             delivery.emitOnCaller(call);
@@ -377,7 +428,12 @@ public final class Loop {
 
         private final Callable<T> work;
         private final MonoSink<T> sink;
+        private final WaitingCalls.Account account;
+        private final int permits;
         private final boolean isWait;
+
+        /** How the call has got its permits; null if it has run at once, without any. */
+        private WaitingCalls.@Nullable Admission admission;
 
         /** Counts the two steps, and then the attempts to emit. */
         private final AtomicInteger steps = new AtomicInteger();
@@ -386,7 +442,9 @@ public final class Loop {
         private @Nullable Throwable failure;
 
         /** @param isWait whether a late result is published like the end of a wait */
-        Call(Callable<T> work, MonoSink<T> sink, boolean isWait) {
+        Call(Callable<T> work, MonoSink<T> sink, WaitingCalls.Account account, int permits, boolean isWait) {
+            this.account = account;
+            this.permits = permits;
             this.work = work;
             this.sink = sink;
             this.isWait = isWait;
@@ -416,6 +474,15 @@ public final class Loop {
             if (steps.getAndIncrement() != READY) {
                 return;
             }
+            if (admission == null) {
+                emit();
+            } else {
+                account.release(permits, admission);
+                WaitingCalls.deliverResult(this::emit);
+            }
+        }
+
+        private void emit() {
             if (failure != null) {
                 sink.error(failure);
             } else {

@@ -1,13 +1,10 @@
 package io.fluxgossip.node.loop;
 
+import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -15,8 +12,10 @@ import reactor.util.Loggers;
 /**
  * Runs tasks one at a time, in the order of submission, without a thread of its own. A thread that submits a task while
  * the loop is idle runs that task, and also the tasks that are submitted meanwhile. A thread that finds the loop busy
- * only queues its task, unless it {@linkplain #tryRunDirectly waits for the loop}. {@link Loop} uses it to guard the
- * protocol core.
+ * only queues its task. {@link Loop} uses it to guard the protocol core.
+ *
+ * <p>The order holds within each {@link Lane}. While both have tasks, they take turns, so a flood of calls does not
+ * hold up the frames of peers, nor the reverse.
  *
  * <p>Invariant: exactly one thread runs tasks while {@link #pendingTasks} is above 0, and none otherwise.
  *
@@ -30,19 +29,19 @@ final class SerialLoop {
 
     private static final int MAX_TASKS_PER_TURN = 64;
 
-    /** Number of attempts to enter a busy loop before the caller sleeps between them, and the range of those pauses. */
-    private static final int SPINS = 32;
+    /** Largest number of tasks that one lane runs in a row while the other one waits. */
+    private static final int MAX_TASKS_PER_ROUND = 256;
 
-    private static final long MIN_PAUSE_NANOS = 20_000;
-    private static final long MAX_PAUSE_NANOS = 640_000;
+    /** Number of attempts to enter a loop that is running its last task. Queueing costs two changes of threads. */
+    private static final int SPINS = 1_024;
 
-    /** Longest time that a caller waits for the loop. After that, no caller waits until the backlog is gone. */
-    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** Number of calls that are queued before their callers wait for the backlog, and the limit of that wait. */
-    private static final int CALLS_PER_WAIT = 256;
-
-    private static final long MAX_BACKLOG_WAIT_SECONDS = 2;
+    /** The two queues of a loop. */
+    enum Lane {
+        /** Calls of the application, and all tasks that have to follow its earlier calls. */
+        CALLS,
+        /** Connections, their frames, timers and journals. */
+        BACKGROUND
+    }
 
     /** Number of frames of {@link #reserveStack}, which together are deeper than the tasks of the loop. */
     private static final int RESERVED_FRAMES = 96;
@@ -50,8 +49,16 @@ final class SerialLoop {
     /** Tasks that run before all others. Each connection has at most one. */
     private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
 
-    /** Bounded by its producers: {@link WaitingCalls}, and the backpressure of each connection. */
+    /** The tasks of {@link Lane#CALLS}, which {@link WaitingCalls} bounds. */
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+
+    /** The tasks of {@link Lane#BACKGROUND}, which the backpressure of each connection bounds. */
+    private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
+
+    /** The lane whose round it is, or was last. Used by the thread that runs the loop. */
+    private Lane currentLane = Lane.BACKGROUND;
+
+    private int tasksLeftInRound;
 
     /** Number of submitted tasks whose turn has not ended. The thread that raises it from 0 runs the loop. */
     private final AtomicInteger pendingTasks = new AtomicInteger();
@@ -68,12 +75,6 @@ final class SerialLoop {
 
     /** The thread that is running a turn; null between turns. A thread only ever compares it with itself. */
     private @Nullable Thread runningThread;
-
-    /** Whether a caller has waited in vain, and its backlog has not been processed yet. */
-    private volatile boolean isStalled;
-
-    /** Number of calls that were queued by threads that may block, since the last wait for the backlog ended. */
-    private final AtomicInteger callsSinceWait = new AtomicInteger();
 
     /** The first assertion that has failed in a task; null if none has. */
     private volatile @Nullable AssertionError failedAssertion;
@@ -95,8 +96,16 @@ final class SerialLoop {
 
     /** Runs the task on this thread if the loop is idle, and queues it for the thread that runs the loop otherwise. */
     void run(Runnable task) {
+        run(Lane.CALLS, task);
+    }
+
+    void run(Lane lane, Runnable task) {
         reserveStack();
-        submit(queue, task);
+        submit(queueOf(lane), task);
+    }
+
+    private Queue<Runnable> queueOf(Lane lane) {
+        return lane == Lane.CALLS ? queue : background;
     }
 
     /** Runs a task like {@link #run}, for a caller that has just called {@link #reserveStack()}. */
@@ -114,11 +123,12 @@ final class SerialLoop {
     }
 
     /**
-     * Runs a task on this thread if the loop is idle, or becomes so while the caller may wait. Otherwise returns false.
+     * Runs a task of {@link Lane#CALLS} on this thread if the loop is idle, or becomes so within microseconds.
+     * Otherwise returns false.
      * The caller has called {@link #reserveStack()}.
      */
-    boolean tryRunDirectly(Runnable task, BooleanSupplier mayWait) {
-        if (!tryEnter() && (isStalled || !mayWait.getAsBoolean() || !awaitEntry())) {
+    boolean tryRunDirectly(Runnable task) {
+        if (!tryEnter()) {
             return false;
         }
         runningThread = Thread.currentThread();
@@ -130,51 +140,18 @@ final class SerialLoop {
         return true;
     }
 
-    private boolean tryEnter() {
-        return pendingTasks.get() == 0 && pendingTasks.compareAndSet(0, 1);
-    }
-
-    /** Polls, since waking the waiting callers in turn would cost a change of threads for each of their calls. */
-    private boolean awaitEntry() {
-        long startNanos = System.nanoTime();
-        long pauseNanos = MIN_PAUSE_NANOS;
-        for (int attempt = 0; !tryEnter(); attempt++) {
-            if (attempt < SPINS) {
-                Thread.onSpinWait();
-            } else if (System.nanoTime() - startNanos < MAX_WAIT_NANOS
-                    && !Thread.currentThread().isInterrupted()) {
-                LockSupport.parkNanos(this, pauseNanos);
-                pauseNanos = Math.min(MAX_PAUSE_NANOS, 2 * pauseNanos);
-            } else {
-                isStalled = true;
-                run(() -> isStalled = false);
-                return false;
-            }
-        }
-        return true;
-    }
-
     /**
-     * Lets a caller that has queued many calls wait until they have run. Frames of peers and timers share the queue, so
-     * a full one would delay them by seconds. If the time runs out, a task may be waiting for this caller, so no caller
-     * waits until the backlog has moved.
+     * An idle loop may have a queued task, since tasks are queued before they are counted, and run in the order of the
+     * queue. That task may be an earlier one of this thread, so it must not be overtaken.
      */
-    void slowDownCaller() {
-        if (callsSinceWait.incrementAndGet() < CALLS_PER_WAIT) {
-            return;
-        }
-        CountDownLatch reached = new CountDownLatch(1);
-        run(reached::countDown);
-        try {
-            if (reached.await(MAX_BACKLOG_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                callsSinceWait.set(0);
-            } else {
-                callsSinceWait.set(Integer.MIN_VALUE);
-                run(() -> callsSinceWait.set(0));
+    private boolean tryEnter() {
+        for (int attempt = 0; attempt < SPINS && queue.isEmpty() && !isRunByCurrentThread(); attempt++) {
+            if (pendingTasks.get() == 0 && pendingTasks.compareAndSet(0, 1)) {
+                return true;
             }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+            Thread.onSpinWait();
         }
+        return false;
     }
 
     /**
@@ -230,19 +207,42 @@ final class SerialLoop {
     }
 
     /**
-     * Runs one turn, and returns its number of tasks. A task is queued before it is counted, so the queue is never
-     * empty here.
+     * Runs one turn, and returns its number of tasks. A task is queued before it is counted, so the queues are never
+     * all empty here.
      */
     private int runTurn() {
         runningThread = Thread.currentThread();
         int tasksRun = 0;
         while (tasksRun < maxTasksPerTurn && tasksRun < pendingTasks.get()) {
             Runnable first = urgent.poll();
-            runSafely(first == null ? queue.remove() : first);
+            runSafely(first == null ? takeFromLanes() : first);
             tasksRun++;
         }
         endTurn();
         return tasksRun;
+    }
+
+    /** Takes the next task. A round has the tasks that were waiting in its lane when it began, up to a limit. */
+    private Runnable takeFromLanes() {
+        if (tasksLeftInRound == 0) {
+            Lane other = currentLane == Lane.CALLS ? Lane.BACKGROUND : Lane.CALLS;
+            if (!queueOf(other).isEmpty()) {
+                currentLane = other;
+            }
+            tasksLeftInRound = queue.isEmpty() || background.isEmpty() ? 1 : sizeOfRound(queueOf(currentLane));
+        }
+        tasksLeftInRound--;
+        return queueOf(currentLane).remove();
+    }
+
+    private static int sizeOfRound(Queue<Runnable> tasks) {
+        int size = 0;
+        for (Iterator<Runnable> waiting = tasks.iterator();
+                size < MAX_TASKS_PER_ROUND && waiting.hasNext();
+                waiting.next()) {
+            size++;
+        }
+        return size;
     }
 
     private void endTurn() {

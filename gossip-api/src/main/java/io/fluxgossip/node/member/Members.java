@@ -9,6 +9,8 @@ import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
 import io.fluxgossip.node.stream.LatestValueSubscription;
+import io.fluxgossip.node.stream.LogBudget;
+import io.fluxgossip.node.stream.LoggedChange;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.context.KeyChange;
@@ -79,7 +81,8 @@ public final class Members {
      */
     public record Census(int present, int joined, int suspected, int failed) {}
 
-    public Members(NodeId self, Scheduler timers, Delivery delivery) {
+    public Members(NodeId self, Scheduler timers, LogBudget budget) {
+        Delivery delivery = budget.delivery();
         this.self = self;
         this.timers = timers;
         lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
@@ -90,7 +93,7 @@ public final class Members {
                         members::get,
                         member -> true,
                         () -> TrieSnapshot.of(List.copyOf(members.values()).stream(), Member::name)),
-                delivery,
+                budget,
                 delivery::runInLoop);
     }
 
@@ -124,7 +127,7 @@ public final class Members {
 
         census = countMembers();
         incrementRevision();
-        changes.append(List.of(KeyChange.of(member.name(), previous, member)));
+        changes.append(new LoggedChange<>(KeyChange.of(member.name(), previous, member)));
     }
 
     private Census countMembers() {
@@ -161,7 +164,7 @@ public final class Members {
         }
         census = countMembers();
         incrementRevision();
-        changes.append(List.of(KeyChange.of(name, member, null)));
+        changes.append(new LoggedChange<>(KeyChange.of(name, member, null)));
     }
 
     /** Returns the addresses of members that were forgotten after a failure. They may be up behind a partition. */

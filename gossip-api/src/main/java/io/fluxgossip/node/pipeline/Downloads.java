@@ -75,7 +75,7 @@ final class Downloads {
                 open(request);
             } else {
                 isRetryScheduled = true;
-                loop.schedule(() -> loop.submit(this::retry), MILLIS_PER_TOKEN);
+                loop.schedule(() -> loop.background().submit(this::retry), MILLIS_PER_TOKEN);
             }
         }
     }
@@ -124,7 +124,7 @@ final class Downloads {
         @Override
         protected void hookOnNext(Message.Piece piece) {
             session.recordMessageReceived(loop.now());
-            loop.submit(() -> apply(piece));
+            loop.background().submit(() -> apply(piece));
         }
 
         private void apply(Message.Piece piece) {
@@ -161,7 +161,7 @@ final class Downloads {
 
         @Override
         protected void hookOnComplete() {
-            loop.submit(() -> end(/* isBroken= */ true));
+            loop.background().submit(() -> end(/* isBroken= */ true));
         }
 
         /** Ends the stream. If it is broken, the core requests the rest later. */

@@ -1,20 +1,13 @@
 package io.fluxgossip.node.pipeline;
 
-import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.TopicClosedException;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.settings.Telemetry;
-import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.Answered;
 import io.fluxgossip.protocol.GossipCore;
-import io.fluxgossip.protocol.Written;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
@@ -25,8 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -108,143 +99,7 @@ public final class Pipeline implements Effect.Handler {
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
     public Inlet createInlet(String topic, @Nullable Supplier<Mono<Void>> journalBarrier) {
-        return new Inlet(topic, journalBarrier);
-    }
-
-    /**
-     * The entry point for the application's calls to one topic. It accepts them from any thread, until the topic or the
-     * node is closed.
-     */
-    public final class Inlet {
-
-        private final String topic;
-
-        /** Delays the result of a write for the journal; null if the topic is not durable. */
-        private final @Nullable Supplier<Mono<Void>> journalBarrier;
-
-        /** Bounds the writes that wait for the journal. */
-        private final WaitingCalls writesAwaitingJournal = new WaitingCalls();
-
-        /** Completes when the topic has been read from its journal; null if calls need not wait. */
-        private volatile @Nullable Mono<Void> whenOpened;
-
-        private volatile boolean closed;
-
-        private Inlet(String topic, @Nullable Supplier<Mono<Void>> journalBarrier) {
-            this.topic = topic;
-            this.journalBarrier = journalBarrier;
-        }
-
-        /** Applies one write, or a delete if it has no value, and emits its version. */
-        public Mono<Version> write(PendingWrite pending) {
-            Bytes value = pending.value();
-            int permits = WaitingCalls.permitsFor((long) pending.key().size() + (value == null ? 0 : value.size()));
-            return observe(
-                    value == null ? "gossip.remove" : "gossip.put",
-                    applyAndAwaitJournal(() -> apply(pending), permits));
-        }
-
-        /**
-         * Applies a write that is computed within the loop, because it depends on what the topic holds at that time.
-         *
-         * @param pending called within the loop; returns null if there is nothing to write, and no version is emitted
-         * @param bytes size of the key and value, which is charged to the limit on waiting calls
-         */
-        public Mono<Version> write(Supplier<@Nullable PendingWrite> pending, int bytes) {
-            Callable<Optional<Version>> input =
-                    () -> Optional.ofNullable(pending.get()).map(this::apply);
-            return observe(
-                    "gossip.put",
-                    applyAndAwaitJournal(input, WaitingCalls.permitsFor(bytes)).flatMap(Mono::justOrEmpty));
-        }
-
-        /**
-         * Applies one batch of a {@link BatchWriter}, and emits its size. Fails at the first write that is
-         * refused; earlier ones stay. It needs no permits of {@link WaitingCalls}, since a writer has one batch in
-         * progress at most.
-         */
-        public Mono<Integer> writeAll(List<PendingWrite> batch) {
-            return applyAndAwaitJournal(() -> applyAllOrFail(batch), 0);
-        }
-
-        private <T> Mono<T> applyAndAwaitJournal(Callable<T> input, int permits) {
-            Mono<T> applied = call(input, permits);
-            Supplier<Mono<Void>> journal = journalBarrier;
-            return journal == null
-                    ? applied
-                    : writesAwaitingJournal.withPermits(
-                            applied.delayUntil(result -> journal.get()), permits, loop::mayBlock, topic);
-        }
-
-        /**
-         * Runs a call within the loop, once the topic has been read from its journal. The call fails if the topic is
-         * closed or the node accepts no more writes.
-         *
-         * @param permits see {@link Loop#callUpdate(Callable, int)}
-         */
-        public <T> Mono<T> call(Callable<T> input, int permits) {
-            Mono<T> call = loop.callUpdate(() -> callIfWritable(input), permits);
-            Mono<Void> opened = whenOpened;
-            return opened == null ? call : opened.publishOn(loop.delivery()).then(call);
-        }
-
-        private <T> T callIfWritable(Callable<T> input) throws Exception {
-            if (closed) {
-                throw new TopicClosedException(topic);
-            }
-            loop.checkWritable();
-            return input.call();
-        }
-
-        private Version apply(PendingWrite pending) {
-            Written written = core.write(loop.now(), topic, pending);
-            loop.perform(written.effects());
-            return written.entry().version();
-        }
-
-        /**
-         * Applies writes up to the first one that is refused, and returns their number and the refusal, if any.
-         */
-        public AllWritten applyAll(List<PendingWrite> batch) {
-            assert loop.isWithin();
-            AllWritten written = core.write(loop.now(), topic, batch);
-            loop.perform(written.effects());
-            return written;
-        }
-
-        private int applyAllOrFail(List<PendingWrite> batch) {
-            AllWritten written = applyAll(batch);
-            if (written.refusal() != null) {
-                throw written.refusal().ofEntry(batch.get(written.count()).key());
-            }
-            return written.count();
-        }
-
-        /** Runs an input that no caller waits for, unless the topic is closed. */
-        public void submitInput(LongFunction<List<Effect>> input) {
-            loop.submitInput(now -> closed ? List.of() : input.apply(now));
-        }
-
-        /** Wraps a call in a Micrometer observation, if the application has configured a registry for them. */
-        public <T> Mono<T> observe(String operation, Mono<T> call) {
-            return telemetry.observe(operation, topic, call);
-        }
-
-        /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read. */
-        public void delayCallsUntil(Mono<Void> opened) {
-            Mono<Void> cached = opened.doFinally(end -> whenOpened = null).cache();
-            whenOpened = cached;
-            cached.subscribe();
-        }
-
-        /** Fails calls from here on with a {@link TopicClosedException}, also if the topic is opened again. */
-        public void close() {
-            closed = true;
-        }
-
-        public boolean isClosed() {
-            return closed;
-        }
+        return new Inlet(loop, core, telemetry, topic, journalBarrier);
     }
 
     // In: frames of peers, on the thread of their connection
@@ -287,7 +142,8 @@ public final class Pipeline implements Effect.Handler {
         /** Request-response: the digests of the peer, answered with the entries that it lacks. */
         @Override
         public Mono<Message.Answer> exchange(Message.Exchange exchange) {
-            return session.admit(loop.internalCall(() -> answer(exchange))).singleOrEmpty();
+            return session.admit(loop.background().internalCall(() -> answer(exchange)))
+                    .singleOrEmpty();
         }
 
         private Message.Answer answer(Message.Exchange exchange) {
@@ -304,8 +160,10 @@ public final class Pipeline implements Effect.Handler {
         /** Request-stream: each piece is read from the store when the peer demands it. */
         @Override
         public Flux<Message.Piece> pieces(Message.Request request) {
-            return session.admit(loop.internalCall(() -> core.pieces(session.peer(), request))
-                    .flatMapMany(reader -> loop.internalCall(() -> reader.next(loop.now()))
+            return session.admit(loop.background()
+                    .internalCall(() -> core.pieces(session.peer(), request))
+                    .flatMapMany(reader -> loop.background()
+                            .internalCall(() -> reader.next(loop.now()))
                             .repeat()
                             .takeUntil(Message.Piece::last)));
         }
@@ -362,13 +220,13 @@ public final class Pipeline implements Effect.Handler {
         session.connection()
                 .onClose()
                 .onErrorComplete()
-                .subscribe(null, null, () -> loop.run(() -> downloads.remove(session)));
+                .subscribe(null, null, () -> loop.background().run(() -> downloads.remove(session)));
         return created;
     }
 
     /** Submits the outcome of a request to the core, unless its connection has been replaced or closed. */
     private void submitIfCurrent(Session session, LongFunction<List<Effect>> input) {
-        loop.submitInput(now -> session.isCurrent() ? input.apply(now) : List.of());
+        loop.background().submitInput(now -> session.isCurrent() ? input.apply(now) : List.of());
     }
 
     /** Passes updates to the change streams and the journal of their topic. The store already contains them. */
@@ -408,7 +266,7 @@ public final class Pipeline implements Effect.Handler {
     /** Starts a timer of the core. Its expiry becomes an input. */
     @Override
     public void arm(Effect.Arm arm) {
-        loop.schedule(() -> loop.submitInput(now -> core.fired(now, arm.timer())), arm.delayMillis());
+        loop.schedule(() -> loop.background().submitInput(now -> core.fired(now, arm.timer())), arm.delayMillis());
     }
 
     @Override

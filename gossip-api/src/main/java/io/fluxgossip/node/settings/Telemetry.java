@@ -31,9 +31,9 @@ public record Telemetry(@Nullable MeterRegistry meters, ObservationRegistry obse
             Observation observation =
                     Observation.createNotStarted(operation, observations).lowCardinalityKeyValue("topic", topic);
             context.<Observation>getOrEmpty(OBSERVATION_KEY).ifPresent(observation::parentObservation);
-            observation.start();
-            return work.doOnError(observation::error)
-                    .doFinally(signal -> observation.stop())
+
+            // It stops before the result is emitted, since the next step of the caller runs within that emission.
+            return Mono.using(observation::start, started -> work.doOnError(started::error), Observation::stop)
                     .contextWrite(inner -> inner.put(OBSERVATION_KEY, observation));
         });
     }

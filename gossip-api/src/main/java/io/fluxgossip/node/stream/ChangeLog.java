@@ -1,18 +1,17 @@
 package io.fluxgossip.node.stream;
 
-import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.protocol.context.KeyChange;
-import io.fluxgossip.protocol.table.HashTrie;
 import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -21,37 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest changes of a key-value store, which all subscribers of that store share. It serves the change streams of
- * topics and the stream of members. Each change has the value that it replaced, so a subscriber needs no copy of the
- * store: it is a {@link Cursor} in the log. A new subscriber, and one that has fallen too far behind, first compares
- * snapshots of the store, as the unsynced watchers of etcd do.
+ * topics and the stream of members. Each change has the value that it replaced, so a subscriber that keeps up needs no
+ * copy of the store: it is a {@link ChangeCursor} in the log.
  *
- * <pre>
- *   DETACHED ──has demand──► COMPARING ──whole pass over one snapshot──► FOLLOWING
- *      ▲                         │                                           │
- *      └─────────────────────────┴───────────── too far behind ──────────────┘
- * </pre>
- *
- * <p>The log keeps what its cursors have not read. Detached cursors cost a write nothing, and share their snapshots.
+ * <p>The log keeps what its cursors have not read, within the {@link LogBudget} of the node. A cursor that is further
+ * behind is <i>cut off</i>. It gets a snapshot with the values that it has seen, and from then on costs a write
+ * nothing. When it has demand again it compares snapshots, as the unsynced watchers of etcd do.
  *
  * <p>Changes are appended within the loop, after the store has changed. Snapshots are taken by tasks of their own,
- * since only between two inputs is the store exactly at the end of the log. Reading takes no lock. The lock of this
- * object guards the set of cursors and their phases.
+ * since only between two inputs is the store exactly at the end of the log. Reading takes no lock.
  */
 public final class ChangeLog<K extends Comparable<K>, V> {
 
-    /** Bytes that each change counts in addition to its replaced value. So one limit bounds number and size. */
-    private static final int BYTES_PER_CHANGE = 1 << 10;
-
-    /** Least and most bytes that are appended before the changes that all have read are released. */
-    private static final long MIN_ROOM_BYTES = 128 << 10;
-
-    private static final long MAX_ROOM_BYTES = 8 << 20;
-
-    /** When a cursor is twice this far behind, all that are further behind than this are detached. */
-    private static final long MAX_LAG_BYTES = 8 << 20;
-
-    /** The position of a detached cursor. */
-    private static final long NOWHERE = Long.MAX_VALUE;
+    /** Number of slots to which a log grows even if its changes are read at once. */
+    private static final int USUAL_SLOTS = 128;
 
     /**
      * The store whose changes are logged.
@@ -68,74 +50,63 @@ public final class ChangeLog<K extends Comparable<K>, V> {
         V get(K key);
     }
 
-    /** The changes from number {@code first} on. Slots are written once. */
+    /** The changes from position {@code first} on. Slots are written once. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or printed
-    private record Window<K, V>(long first, KeyChange<K, V>[] slots) {
+    private record Window<K, V>(long first, LoggedChange<K, V>[] slots) {
 
-        KeyChange<K, V> get(long position) {
+        @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of generic types
+        Window(long first, int slotCount) {
+            this(first, new LoggedChange[slotCount]);
+        }
+
+        LoggedChange<K, V> get(long position) {
             return slots[(int) (position - first)];
         }
     }
 
-    /** The store as it was before the change with this number. */
+    /** The store as it was before the change at this position. */
     record Checkpoint<K, V>(StoreSnapshot<K, V> snapshot, long position) {}
 
-    /** What a subscriber had when it was detached: the previous values of the missed changes, else the snapshot's. */
-    record Remains<K extends Comparable<K>, V>(StoreSnapshot<K, V> snapshot, HashTrie<K, KeyChange<K, V>> missed) {}
-
     private final Source<K, V> source;
+    private final LogBudget budget;
     private final Consumer<Runnable> runInLoop;
     private final Subscribers subscribers;
     private final LongAdder conflated = new LongAdder();
 
-    /** The cursors that are not detached. */
-    private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
+    /** The cursors for which changes are kept. */
+    private final Set<ChangeCursor<K, V>> cursors = ConcurrentHashMap.newKeySet();
 
-    private volatile Window<K, V> window = emptyWindow(0);
+    private volatile Window<K, V> window = new Window<>(0, 0);
 
-    /** The number that the next change will have. */
+    /** The position of the next change. Changes that no cursor needs are not counted. */
     private volatile long end;
 
     // Used within the loop
-    private long roomBytes;
 
-    /** The latest snapshot, which cursors share while the log reaches back to it; null if there is none. */
+    /** The memory of the changes and of the older checkpoints. */
+    private long bytes;
+
+    /** The latest checkpoint, while the log reaches back to it; null otherwise. */
     private @Nullable Checkpoint<K, V> checkpoint;
 
-    /** @param runInLoop runs a task within the loop, between two changes of the store */
-    public ChangeLog(Source<K, V> source, Delivery delivery, Consumer<Runnable> runInLoop) {
-        this.source = source;
-        this.runInLoop = runInLoop;
-        this.subscribers = new Subscribers(delivery);
-    }
+    /** The memory of the older checkpoints with which cursors were still comparing, by position. */
+    private final NavigableMap<Long, Long> bytesOfOlderCheckpoints = new TreeMap<>();
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of generic types
-    private static <K, V> Window<K, V> emptyWindow(long first) {
-        return new Window<>(first, new KeyChange[0]);
+    /** @param runInLoop runs a task within the loop, between two changes of the store */
+    public ChangeLog(Source<K, V> source, LogBudget budget, Consumer<Runnable> runInLoop) {
+        this.source = source;
+        this.budget = budget;
+        this.runInLoop = runInLoop;
+        this.subscribers = new Subscribers(budget.delivery());
     }
 
     public Subscribers subscribers() {
         return subscribers;
     }
 
-    /** Returns the newest value of a key if readers see one; null otherwise. */
-    @Nullable
-    V current(K key) {
-        return shown(source.reader.get(key));
-    }
-
-    @Nullable
-    V shown(@Nullable V value) {
-        return value != null && source.isShown.test(value) ? value : null;
-    }
-
     /** Returns the number of changes that subscribers have skipped, summed over all of them. */
     public long conflatedCount() {
         return conflated.sum();
-    }
-
-    void countConflated() {
-        conflated.increment();
     }
 
     /** Returns the number of changes that are kept. */
@@ -144,245 +115,213 @@ public final class ChangeLog<K extends Comparable<K>, V> {
         return end - first;
     }
 
-    // Writing
+    // Appending, within the loop
 
-    /** Appends changes that the store contains already, and wakes the subscribers. */
-    public void append(List<? extends KeyChange<K, V>> changes) {
-        int detached = subscribers.size() - cursors.size();
+    /** Appends a change that the store contains already, and wakes the subscribers. */
+    public void append(LoggedChange<K, V> change) {
+        appendSilently(change);
+        wakeSubscribers();
+    }
+
+    /** Appends one of several changes. The caller calls {@link #wakeSubscribers} after the last one. */
+    void appendSilently(LoggedChange<K, V> change) {
+        int attached = cursors.size();
+        int detached = subscribers.size() - attached;
         if (detached > 0) {
-            conflated.add((long) detached * changes.size());
+            conflated.add(detached);
         }
-        if (cursors.isEmpty()) {
+        if (attached == 0) {
             checkpoint = null;
             return;
         }
-        long bytes = 0;
-        for (int i = 0; i < changes.size(); i++) {
-            bytes += bytesOf(changes.get(i));
+        if (size() == window.slots.length) {
+            // The room grows with the number of cursors, so that the cost for each change is constant.
+            release(Math.max(attached, Math.min(USUAL_SLOTS, 2 * window.slots.length + 2)));
+            budget.add(this);
         }
-        boolean isTooLong = bytes > roomBytes && makeRoom(bytes) > 2 * MAX_LAG_BYTES;
-        roomBytes -= bytes;
-        Window<K, V> current = window;
-        long next = end;
-        for (int i = 0; i < changes.size(); i++) {
-            current.slots[(int) (next++ - current.first)] = changes.get(i);
-        }
-        end = next;
-        if (isTooLong) {
-            runInLoop.accept(this::detachLaggards);
-        }
-        subscribers.notifyChanged();
+        long position = end;
+        window.slots[(int) size()] = change;
+        end = position + 1;
+        bytes += change.bytes();
+        change.onAddedToLog(budget);
     }
 
-    private static long bytesOf(KeyChange<?, ?> change) {
-        return (long) BYTES_PER_CHANGE + change.retainedBytes();
+    void wakeSubscribers() {
+        if (!cursors.isEmpty()) {
+            subscribers.notifyChanged();
+        }
     }
 
-    /**
-     * Releases the changes that all cursors have read, and returns the bytes of the others. The new room grows with
-     * those and with the number of cursors, so that the cost for each change is constant.
-     */
-    private synchronized long makeRoom(long neededBytes) {
+    /** Returns whether changes need not be appended. */
+    boolean isUnused() {
+        return subscribers.isEmpty() && cursors.isEmpty() && checkpoint == null;
+    }
+
+    // Releasing, within the loop
+
+    void releaseReadChanges() {
+        release(0);
+        if (window.slots.length == 0) {
+            budget.remove(this);
+        }
+    }
+
+    /** Releases what all cursors have read, and makes room for at least so many further changes. */
+    private synchronized void release(int room) {
         long first = end;
-        for (Cursor cursor : cursors) {
-            first = Math.min(first, cursor.position.get());
+        for (ChangeCursor<K, V> cursor : cursors) {
+            first = Math.min(first, cursor.position());
         }
-        Window<K, V> old = window;
-        long keptBytes = 0;
-        for (long position = first; position < end; position++) {
-            keptBytes += bytesOf(old.get(position));
-        }
-        long spareBytes = Math.max(MIN_ROOM_BYTES, Math.max(keptBytes, (long) cursors.size() * BYTES_PER_CHANGE));
-        roomBytes = neededBytes + Math.min(MAX_ROOM_BYTES, spareBytes);
-        KeyChange<K, V>[] slots =
-                Arrays.copyOf(ChangeLog.<K, V>emptyWindow(0).slots, (int) (end - first + roomBytes / BYTES_PER_CHANGE));
-        System.arraycopy(old.slots, (int) (first - old.first), slots, 0, (int) (end - first));
-        window = new Window<>(first, slots);
         if (checkpoint != null && (checkpoint.position < first || cursors.isEmpty())) {
             checkpoint = null;
         }
-        return keptBytes;
+        Window<K, V> old = window;
+        if (first == old.first && room == 0) {
+            return;
+        }
+        for (long position = old.first; position < first; position++) {
+            bytes -= old.get(position).bytes();
+            old.get(position).onRemovedFromLog(budget);
+        }
+        while (!bytesOfOlderCheckpoints.isEmpty() && bytesOfOlderCheckpoints.firstKey() < first) {
+            long released = bytesOfOlderCheckpoints.pollFirstEntry().getValue();
+            bytes -= released;
+            budget.refund(released);
+        }
+        int kept = (int) (end - first);
+        Window<K, V> next = new Window<>(first, kept + Math.max(kept, room));
+        System.arraycopy(old.slots, (int) (first - old.first), next.slots, 0, kept);
+        window = next;
     }
 
-    /** Detaches the cursors that are too far behind. Those that were following share the maps of missed changes. */
-    private synchronized void detachLaggards() {
-        long limit = end;
-        for (long bytes = 0; limit > window.first && bytes < MAX_LAG_BYTES; limit--) {
-            bytes += bytesOf(window.get(limit - 1));
+    /** Cuts off the cursors that are further behind than this. */
+    void shortenTo(long maxBytes) {
+        if (bytes <= maxBytes) {
+            return;
         }
-        NavigableMap<Long, List<Cursor>> following = new TreeMap<>();
-        for (Cursor cursor : cursors) {
-            if (cursor.position.get() < limit) {
-                long position = cursor.detach();
-                if (cursor.target == null) {
-                    following
-                            .computeIfAbsent(position, none -> new ArrayList<>())
-                            .add(cursor);
-                }
-                cursor.target = null;
-                cursor.isPassMixed = true;
-                runInLoop.accept(cursor.wake);
+        Window<K, V> whole = window;
+        long first = whole.first;
+        for (long excess = bytes - maxBytes; excess > 0; first++) {
+            excess -= whole.get(first).bytes() + bytesOfOlderCheckpoints.getOrDefault(first, 0L);
+        }
+        List<ChangeCursor<K, V>> behind = new ArrayList<>();
+        for (ChangeCursor<K, V> cursor : cursors) {
+            if (cursor.position() < first) {
+                cursor.cutOff();
+                cursors.remove(cursor);
+                behind.add(cursor);
             }
         }
-        if (!following.isEmpty()) {
-            checkpoint = new Checkpoint<>(source.snapshots.get(), end);
-            handOverRemains(following, checkpoint.snapshot);
-        }
-        makeRoom(0);
+        releaseReadChanges();
+        Checkpoint<K, V> present = new Checkpoint<>(source.snapshots.get(), end);
+        budget.cleanUpOutsideLoop(() -> detach(behind, whole, present));
     }
 
-    /** Reads the log backwards, so that the map for each position has the first later change of each key. */
-    private void handOverRemains(NavigableMap<Long, List<Cursor>> byPosition, StoreSnapshot<K, V> snapshot) {
-        HashTrie.Editor<K, KeyChange<K, V>> missed = new HashTrie.Editor<>();
-        long position = end;
-        for (Map.Entry<Long, List<Cursor>> group : byPosition.descendingMap().entrySet()) {
-            while (position > group.getKey()) {
-                KeyChange<K, V> change = window.get(--position);
-                missed.set(change.key(), change);
+    /**
+     * Gives each cursor that was following the log the content of the store at its position. These snapshots come from
+     * undoing the changes one after the other, so they share all that they have in common.
+     */
+    private void detach(List<ChangeCursor<K, V>> behind, Window<K, V> changes, Checkpoint<K, V> present) {
+        List<ChangeCursor<K, V>> following = new ArrayList<>();
+        for (ChangeCursor<K, V> cursor : behind) {
+            if (!cursor.tryDetachWithOwnSnapshot()) {
+                following.add(cursor);
             }
-            Remains<K, V> remains = new Remains<>(snapshot, missed.build());
-            group.getValue().forEach(cursor -> cursor.remains = remains);
-            conflated.add(group.getValue().size() * (end - position - remains.missed.size()));
+        }
+        following.sort(Comparator.comparingLong(cursor -> -cursor.position()));
+        StoreSnapshot<K, V> snapshot = present.snapshot;
+        long position = present.position;
+        Set<K> missedKeys = new HashSet<>();
+        for (ChangeCursor<K, V> cursor : following) {
+            Map<K, KeyChange<K, V>> firstChanges = new HashMap<>();
+            while (position > cursor.position()) {
+                position--;
+                KeyChange<K, V> change = changes.get(position).change();
+                firstChanges.put(change.key(), change);
+            }
+            for (KeyChange<K, V> change : firstChanges.values()) {
+                snapshot = snapshot.with(change.key(), shown(change.previous()));
+            }
+            missedKeys.addAll(firstChanges.keySet());
+            conflated.add(present.position - position - missedKeys.size());
+            cursor.detachWith(snapshot);
         }
     }
 
-    // Reading
+    // For cursors, on any thread
 
-    /** The position of one subscriber. Its methods are called by the task that delivers to it. */
-    final class Cursor {
-        private final Runnable wake;
+    /** Lets a new cursor follow the log from its end on. The lock keeps that position from being released. */
+    synchronized void attachAtEnd(ChangeCursor<K, V> cursor) {
+        cursor.moveTo(end);
+        cursors.add(cursor);
+    }
 
-        /** The number of the next change to read. */
-        private final AtomicLong position = new AtomicLong(NOWHERE);
-
-        /** The snapshot with which the subscriber compares; null while it follows the log or is detached. */
-        private volatile @Nullable Checkpoint<K, V> target;
-
-        private @Nullable Remains<K, V> remains;
-
-        /** Whether the cursor was detached during the current pass, which then reads more than one snapshot. */
-        private boolean isPassMixed;
-
-        private boolean isAttaching;
-        private boolean isClosed;
-
-        /** The end of the log when the cursor was first attached; unreachable before that. */
-        private volatile long start = NOWHERE;
-
-        Cursor(Runnable wake) {
-            this.wake = wake;
-        }
-
-        /** Follows the log from its end on, without a comparison. */
-        void followFromNow() {
-            synchronized (ChangeLog.this) {
-                position.set(end);
-                cursors.add(this);
+    /**
+     * Attaches a cursor at a checkpoint soon, and then wakes it.
+     *
+     * @param isNew whether the checkpoint must contain all changes so far. Other cursors share the latest one
+     */
+    void attachAtCheckpoint(ChangeCursor<K, V> cursor, boolean isNew) {
+        runInLoop.accept(() -> {
+            Checkpoint<K, V> target = checkpoint;
+            if (target == null || (isNew && target.position < end)) {
+                target = takeCheckpoint();
             }
-        }
+            cursors.add(cursor);
+            cursor.onAttached(target);
+        });
+    }
 
-        /** Returns the next change; null if there is none, or if the cursor is detached. */
-        @Nullable
-        KeyChange<K, V> poll() {
-            long next = position.get();
-            if (next >= end) {
-                return null;
-            }
-            Window<K, V> current = window; // It contains the change, unless the cursor has just been detached.
-            return position.compareAndSet(next, next + 1) ? current.get(next) : null;
+    private Checkpoint<K, V> takeCheckpoint() {
+        Checkpoint<K, V> older = checkpoint;
+        Checkpoint<K, V> taken = new Checkpoint<>(source.snapshots.get(), end);
+        checkpoint = taken;
+        if (older != null && cursors.stream().anyMatch(cursor -> cursor.comparesWith(older))) {
+            long copied = older.snapshot.bytesCopiedBy(end - older.position);
+            bytesOfOlderCheckpoints.put(older.position, copied);
+            bytes += copied;
+            budget.charge(copied);
         }
+        return taken;
+    }
 
-        /** Returns whether the subscriber follows the log, and has read the changes from before its subscription. */
-        boolean hasReachedStart() {
-            long next = position.get();
-            return next != NOWHERE && next >= start;
+    void remove(ChangeCursor<K, V> cursor) {
+        cursors.remove(cursor);
+        if (cursors.isEmpty()) {
+            runInLoop.accept(this::releaseReadChanges);
+        } else {
+            onChangesRead();
         }
+    }
 
-        boolean isAttached() {
-            return position.get() != NOWHERE;
-        }
+    void onChangesRead() {
+        budget.requestRelease();
+    }
 
-        /** Returns, once, what the subscriber had when it was detached from following; null if it was not. */
-        @Nullable
-        Remains<K, V> takeRemains() {
-            if (isAttached()) {
-                return null;
-            }
-            synchronized (ChangeLog.this) {
-                Remains<K, V> taken = remains;
-                remains = null;
-                return taken;
-            }
-        }
+    long end() {
+        return end;
+    }
 
-        /** Returns the snapshot to compare with; null if the subscriber has to wait until it is woken. */
-        @Nullable
-        Checkpoint<K, V> target() {
-            if (target == null && beginAttaching()) {
-                runInLoop.accept(this::attach);
-            }
-            return target;
-        }
+    /** Returns the change at a position before the end; null if the reader has just been cut off. */
+    @Nullable
+    KeyChange<K, V> changeAt(long position) {
+        Window<K, V> current = window;
+        return position < current.first ? null : current.get(position).change();
+    }
 
-        private boolean beginAttaching() {
-            synchronized (ChangeLog.this) {
-                boolean isNeeded = !isAttaching && target == null;
-                isAttaching |= isNeeded;
-                return isNeeded;
-            }
-        }
+    /** Returns the newest value of a key, which readers may not see. */
+    @Nullable
+    V stored(K key) {
+        return source.reader.get(key);
+    }
 
-        private void attach() {
-            synchronized (ChangeLog.this) {
-                if (isClosed) {
-                    return;
-                }
-                if (checkpoint == null) {
-                    checkpoint = new Checkpoint<>(source.snapshots.get(), end);
-                }
-                start = Math.min(start, end);
-                position.set(checkpoint.position);
-                target = checkpoint;
-                isAttaching = false;
-                cursors.add(this);
-            }
-            wake.run();
-        }
+    /** Returns a value if readers see it; null otherwise. */
+    @Nullable
+    V shown(@Nullable V value) {
+        return value != null && source.isShown.test(value) ? value : null;
+    }
 
-        /** Begins a pass over this snapshot. Returns whether it has all changes from before the subscription. */
-        boolean beginPass(Checkpoint<K, V> compared) {
-            synchronized (ChangeLog.this) {
-                isPassMixed = !compared.equals(target);
-                return compared.position >= start;
-            }
-        }
-
-        /** Follows the log after a pass, unless that has read several snapshots. Returns whether it does. */
-        boolean tryFollow() {
-            synchronized (ChangeLog.this) {
-                if (!isPassMixed) {
-                    target = null;
-                }
-                return !isPassMixed;
-            }
-        }
-
-        /** Returns the last position. */
-        private long detach() {
-            cursors.remove(this);
-            return position.getAndSet(NOWHERE);
-        }
-
-        void close() {
-            synchronized (ChangeLog.this) {
-                isClosed = true;
-                detach();
-                target = null;
-                remains = null;
-            }
-            if (cursors.isEmpty()) {
-                runInLoop.accept(() -> makeRoom(0));
-            }
-        }
+    void countConflated() {
+        conflated.increment();
     }
 }

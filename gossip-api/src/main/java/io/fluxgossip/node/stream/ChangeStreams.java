@@ -25,8 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -49,6 +47,7 @@ public final class ChangeStreams<K, V> {
     private final Store store;
     private final EntryCodec<K, V> codec;
     private final Delivery delivery;
+    private final LogBudget budget;
     private final ChangeLog<Bytes, Entry> allKeys;
     private final PartialLogs partialLogs = new PartialLogs(this::logOf);
     private final SubscribersByKey valueSubscribers;
@@ -63,42 +62,33 @@ public final class ChangeStreams<K, V> {
     private final Set<Version> droppedVersions =
             Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_DROPPED_VERSIONS)));
 
-    public ChangeStreams(Store store, EntryCodec<K, V> codec, Delivery delivery) {
+    public ChangeStreams(Store store, EntryCodec<K, V> codec, LogBudget budget) {
         this.store = store;
         this.codec = codec;
-        this.delivery = delivery;
+        this.budget = budget;
+        this.delivery = budget.delivery();
         this.allKeys = logOf(store::snapshot);
         this.valueSubscribers = new SubscribersByKey(delivery);
     }
 
     private ChangeLog<Bytes, Entry> logOf(Supplier<StoreSnapshot<Bytes, Entry>> snapshots) {
         return new ChangeLog<>(
-                new ChangeLog.Source<>(store::get, Entry::isShown, snapshots), delivery, this::runWhenOpened);
+                new ChangeLog.Source<>(store::get, Entry::isShown, snapshots), budget, this::runWhenOpened);
     }
 
-    private ChangeLog<Bytes, Entry> logOf(Part part) {
-        return logOf(() -> snapshotOf(part));
-    }
-
-    /**
-     * Copies the entries of a part. The whole topic is searched outside the loop, but at once, so that it is released.
-     */
-    private StoreSnapshot<Bytes, Entry> snapshotOf(Part part) {
+    private PartialLogs.PartLog logOf(Part part) {
         if (part instanceof Part.Keys keySet) {
-            List<Entry> held = keySet.keys().stream()
-                    .map(store::get)
-                    .filter(Objects::nonNull)
-                    .toList();
-            return TrieSnapshot.of(held.stream(), Entry::key);
+            return new PartialLogs.PartLog(logOf(() -> snapshotOf(keySet.keys())), change -> {});
         }
-        Bytes prefix = ((Part.Prefix) part).prefix();
-        Iterable<Entry> all = store.liveEntries();
-        Stream<Entry> selected = Stream.of(all)
-                .flatMap(entries -> StreamSupport.stream(entries.spliterator(), false))
-                .filter(entry -> entry.key().startsWith(prefix));
-        TrieSnapshot<Bytes, Entry, Entry> snapshot = TrieSnapshot.of(selected, Entry::key);
-        delivery.schedule(snapshot::trie);
-        return snapshot;
+        PrefixEntries entries = new PrefixEntries(store, ((Part.Prefix) part).prefix(), budget);
+        return new PartialLogs.PartLog(logOf(entries::snapshot), entries::apply);
+    }
+
+    /** Copies the entries of some keys. */
+    private StoreSnapshot<Bytes, Entry> snapshotOf(Set<Bytes> keys) {
+        List<Entry> held =
+                keys.stream().map(store::get).filter(Objects::nonNull).toList();
+        return TrieSnapshot.of(held.stream(), Entry::key);
     }
 
     private void runWhenOpened(Runnable task) {
@@ -199,10 +189,14 @@ public final class ChangeStreams<K, V> {
             if (change instanceof Update update && update.dropped()) {
                 droppedVersions.add(Objects.requireNonNull(update.previous()).version());
             }
-            partialLogs.append(change);
+            if (!allKeys.isUnused() || !partialLogs.isEmpty()) {
+                LoggedChange<Bytes, Entry> logged = new LoggedChange<>(change);
+                allKeys.appendSilently(logged);
+                partialLogs.append(logged);
+            }
             valueSubscribers.notifyChanged(change.key());
         }
-        allKeys.append(changes);
+        allKeys.wakeSubscribers();
     }
 
     /** Completes all streams, after their subscribers have received the remaining changes. */

@@ -29,6 +29,9 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     /** Whether the subscriber must not be called any more. Used by the delivery task only. */
     private boolean isTerminated;
 
+    /** Whether the last element has been read. Used by the delivery task only. */
+    private boolean isExhausted;
+
     /**
      * An element that was read without demand and is emitted next; null if there is none. That happens only after the
      * source has completed, to find out whether the stream can complete too.
@@ -58,10 +61,18 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     public abstract @Nullable T next();
 
     /**
-     * Returns whether {@link #next} already sees all changes of the source. The stream does not complete while
-     * this is false, even if there is no element.
+     * Records what the source contains at its completion, since it may go on changing. Called on the thread that
+     * completes it.
      */
-    protected boolean isUpToDate() {
+    protected void markEnd() {}
+
+    /**
+     * Returns whether {@link #next} has returned all that had changed until the source completed. It is called after
+     * each later read. For a source of one value, the first such read is enough.
+     *
+     * @param element the result of that read
+     */
+    protected boolean hasReachedEnd(@Nullable T element) {
         return true;
     }
 
@@ -93,9 +104,12 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         }
     }
 
-    /** Records that the source will not change any more. The stream completes after its remaining elements. */
+    /** Completes the stream after the elements for what has changed until the first call of this method. */
     final void onSourceComplete() {
-        isSourceComplete = true;
+        if (!isSourceComplete) {
+            markEnd();
+            isSourceComplete = true;
+        }
         wake();
     }
 
@@ -148,7 +162,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         if (mayComplete) {
             completeIfNothingIsLeft();
         }
-        return !isTerminated && hasDemandLeft && emitted == demand;
+        return !isTerminated && hasDemandLeft && (emitted == demand || lookahead != null);
     }
 
     private long subtractDemand(long emitted) {
@@ -156,10 +170,8 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     }
 
     private void completeIfNothingIsLeft() {
-        boolean wasUpToDate = isUpToDate(); // read first, so that no change between the two calls is missed
         lookahead = nextOrFailure();
-        boolean isExhausted = lookahead == null && wasUpToDate && isUpToDate();
-        if (isExhausted && !checkTerminated()) {
+        if (lookahead == null && isExhausted && !checkTerminated()) {
             terminate();
             subscriber.onComplete();
         }
@@ -182,8 +194,14 @@ public abstract class ConflatedSubscription<T> implements Subscription {
 
     /** Returns the result of {@link #next}. If that throws, fails the stream and returns null. */
     private @Nullable T nextOrFailure() {
+        if (isExhausted) {
+            return null;
+        }
         try {
-            return next();
+            boolean wasSourceComplete = isSourceComplete;
+            T element = next();
+            isExhausted = wasSourceComplete && hasReachedEnd(element);
+            return element;
         } catch (Throwable failure) {
             terminate();
             subscriber.onError(failure);

@@ -79,7 +79,7 @@ public final class LazyStates<K, V> {
     }
 
     private @Nullable V lookUp(Moment moment, Bytes key) {
-        Entry entry = moment.entries().get(key);
+        Entry entry = moment.get(key);
         return entry == null ? null : lookedUp.computeIfAbsent(entry, codec::decodeValueIfReadable);
     }
 
@@ -107,8 +107,7 @@ public final class LazyStates<K, V> {
             if (encoded == null) {
                 return rows().get(key);
             }
-            return moment.entries().get(encoded) == null
-                            && !codec.parts().keys().equals(Codec.utf8())
+            return moment.get(encoded) == null && !codec.parts().keys().equals(Codec.utf8())
                     ? rows().get(key)
                     : lookUp(moment, encoded);
         }

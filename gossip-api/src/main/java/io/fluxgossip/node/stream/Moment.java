@@ -4,20 +4,43 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.table.HashTrie;
+import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a whole topic, taken between two inputs of the core. Its entries are still encoded.
  * {@link Moments} creates the snapshots, and state streams and views are derived from them.
  *
  * @param number orders the snapshots of a topic; it increases with each change
- * @param entries the entries with a value that readers see; unchanged parts are shared with earlier snapshots
+ * @param entries may include entries that readers do not see; unchanged parts are shared with the store
  * @param digest for each origin, the timestamp up to which this node knew its writes
  * @param writer the origin under which this node was writing
  * @param gcWatermark the timestamp up to which tombstones may have been purged
  */
-public record Moment(long number, HashTrie<Bytes, Entry> entries, Digest digest, NodeId writer, long gcWatermark) {
+public record Moment(long number, StoreSnapshot<Bytes, Entry> entries, Digest digest, NodeId writer, long gcWatermark) {
+
+    /** Returns the entry of a key if readers see its value; null otherwise. */
+    public @Nullable Entry get(Bytes key) {
+        return shown(entries.get(key));
+    }
+
+    private static @Nullable Entry shown(@Nullable Entry entry) {
+        return entry != null && entry.isShown() ? entry : null;
+    }
+
+    /** Passes on each key for which readers see another entry than in an earlier snapshot; all keys if that is null. */
+    public void forEachChangeSince(@Nullable Moment earlier, HashTrie.ChangeConsumer<Bytes, Entry> action) {
+        StoreSnapshot<Bytes, Entry> older = earlier == null ? entries.cleared() : earlier.entries;
+        older.forEachDifference(entries, (key, before, after) -> {
+            if (!Objects.equals(shown(before), shown(after))) {
+                action.accept(key, shown(before), shown(after));
+            }
+        });
+    }
 
     /**
      * Returns whether a write of an earlier snapshot may have vanished from this node without a successor. That is
@@ -39,7 +62,7 @@ public record Moment(long number, HashTrie<Bytes, Entry> entries, Digest digest,
 
     /** Returns a copy without the entries of these keys. */
     public Moment without(List<Bytes> keys) {
-        HashTrie<Bytes, Entry> remaining = entries;
+        StoreSnapshot<Bytes, Entry> remaining = entries;
         for (Bytes key : keys) {
             remaining = remaining.with(key, null);
         }
@@ -48,8 +71,15 @@ public record Moment(long number, HashTrie<Bytes, Entry> entries, Digest digest,
 
     /** Returns whether this snapshot has other entries than an earlier one, or its digest covers further writes. */
     public boolean hasChangedSince(Moment earlier) {
-        boolean hasOtherEntries = entries.nextDifference(earlier.entries, null) != null;
-        return hasOtherEntries || coversMoreThan(earlier);
+        return coversMoreThan(earlier) || showsOtherEntriesThan(earlier);
+    }
+
+    private boolean showsOtherEntriesThan(Moment earlier) {
+        KeyChange<Bytes, Entry> next = earlier.entries.nextDifference(entries, null);
+        while (next != null && Objects.equals(shown(next.previous()), shown(next.entry()))) {
+            next = earlier.entries.nextDifference(entries, next.key());
+        }
+        return next != null;
     }
 
     private boolean coversMoreThan(Moment other) {

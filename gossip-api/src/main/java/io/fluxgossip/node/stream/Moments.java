@@ -9,13 +9,12 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
-import io.fluxgossip.protocol.table.HashTrie;
-import java.util.Collection;
+import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -37,15 +36,16 @@ import reactor.core.publisher.Flux;
  *   <li>A thread for subscribers <i>builds</i> the snapshot, by applying the updates to the previous one.
  * </ol>
  *
- * <p>The first snapshot reads the whole topic instead. Without subscribers nothing is collected or kept.
+ * <p>The first snapshot is that of the store instead, and so is one after many changes. Such a snapshot is cheap,
+ * but makes the store copy a page for each of the next writes. Without subscribers nothing is collected or kept.
  */
 public final class Moments {
 
-    /**
-     * If the collected updates exceed the topic's size by more than this, they are dropped, and the next snapshot reads
-     * the whole topic, which is cheaper.
-     */
-    private static final int MAX_EXTRA_KEYS = 1_024;
+    /** Number of changed keys that are collected in any topic. A large one collects up to an eighth of its keys. */
+    private static final int MIN_COLLECTED_KEYS = 1_024;
+
+    /** Size of the replaced values at which the latest snapshot is given up, since it retains them. */
+    private static final int MAX_REPLACED_BYTES = 1 << 20;
 
     private final Loop loop;
     private final Store store;
@@ -65,14 +65,45 @@ public final class Moments {
      */
     private final AtomicReference<@Nullable Supplier<@Nullable Moment>> pendingBuild = new AtomicReference<>();
 
-    /** Null before the first snapshot, and after the last subscriber has left. */
+    /** Null before the first snapshot, and when neither a subscriber nor the next snapshot needs it. */
     private volatile @Nullable Moment latest;
 
-    /**
-     * The last update of each key since the last capture; null if the next snapshot reads the whole topic. Used within
-     * the loop.
-     */
-    private @Nullable Map<Bytes, KeyChange<Bytes, Entry>> pendingUpdates;
+    /** Number of subscribers that have demand, and wait for a snapshot. */
+    private final AtomicInteger awaitingCount = new AtomicInteger();
+
+    /** The updates since the last capture; null if the next snapshot is that of the store. Used within the loop. */
+    private @Nullable Collected pendingUpdates;
+
+    /** The last update of each key. */
+    private static final class Collected {
+
+        /** Null stands for a key without a value. */
+        private final Map<Bytes, @Nullable Supplier<Entry>> entries = new HashMap<>();
+
+        private long replacedBytes;
+
+        void add(KeyChange<Bytes, Entry> update) {
+            int keysBefore = entries.size();
+            entries.put(update.key(), update.shownEntry());
+            if (entries.size() > keysBefore) {
+                replacedBytes += update.retainedBytes();
+            }
+        }
+
+        boolean isTooLargeFor(Store store) {
+            return entries.size() > Math.max(MIN_COLLECTED_KEYS, store.size() / 8)
+                    || replacedBytes > MAX_REPLACED_BYTES;
+        }
+
+        StoreSnapshot<Bytes, Entry> applyTo(StoreSnapshot<Bytes, Entry> before) {
+            StoreSnapshot<Bytes, Entry> result = before;
+            for (Map.Entry<Bytes, @Nullable Supplier<Entry>> update : entries.entrySet()) {
+                Supplier<Entry> entry = update.getValue();
+                result = result.with(update.getKey(), entry == null ? null : entry.get());
+            }
+            return result;
+        }
+    }
 
     /** @param store the entries that readers see: the replica, or what is merged from it */
     public Moments(Loop loop, Store store, Replica replica) {
@@ -99,20 +130,23 @@ public final class Moments {
      */
     public void changed(List<? extends KeyChange<Bytes, Entry>> newUpdates) {
         assert loop.isWithin();
-        Map<Bytes, KeyChange<Bytes, Entry>> collected = pendingUpdates;
+        Collected collected = pendingUpdates;
         if (collected != null) {
-            newUpdates.forEach(update -> collected.put(update.key(), update));
-            if (collected.size() > store.size() + MAX_EXTRA_KEYS) {
+            newUpdates.forEach(collected::add);
+            if (collected.isTooLargeFor(store)) {
                 pendingUpdates = null;
             }
+        }
+        if (pendingUpdates == null && latest != null && awaitingCount.get() == 0) {
+            latest = null;
         }
         changeCount.incrementAndGet();
         subscribers.notifyChanged();
     }
 
     /**
-     * Makes the next snapshot read the whole topic if that has entries at its opening: they were loaded from a journal,
-     * without updates.
+     * Makes the next snapshot that of the store if the topic has entries at its opening: they were loaded from a
+     * journal, without updates.
      */
     public void onTopicOpened() {
         assert loop.isWithin();
@@ -146,49 +180,23 @@ public final class Moments {
     /** Captures the state of the topic, and returns the work that builds its snapshot. */
     private Supplier<@Nullable Moment> capture() {
         assert loop.isWithin();
-        Map<Bytes, KeyChange<Bytes, Entry>> collected = pendingUpdates;
+        Collected collected = pendingUpdates;
         if (subscribers.isEmpty()) {
             pendingUpdates = null;
             return () -> null;
         }
-        pendingUpdates = new HashMap<>();
+        pendingUpdates = new Collected();
         Moment previous = latest;
-        HashTrie<Bytes, Entry> before = previous == null ? HashTrie.empty() : previous.entries();
+
         long number = changeCount.get();
         Digest digest = replica.digest();
         NodeId writer = replica.writer();
         long gcWatermark = replica.gcWatermark();
-        if (collected == null) {
-            Iterable<Entry> all = store.liveEntries();
-            return () -> new Moment(number, rebuild(before, all), digest, writer, gcWatermark);
+        if (collected == null || previous == null) {
+            Moment whole = new Moment(number, store.snapshot(), digest, writer, gcWatermark);
+            return () -> whole;
         }
-        return () -> new Moment(number, applyUpdates(before, collected.values()), digest, writer, gcWatermark);
-    }
-
-    /** Builds a map of all entries, which shares the unchanged ones with the previous map. */
-    private static HashTrie<Bytes, Entry> rebuild(HashTrie<Bytes, Entry> before, Iterable<Entry> all) {
-        HashTrie.Editor<Bytes, Entry> result = new HashTrie.Editor<>();
-        for (Entry entry : all) {
-            if (entry.equals(before.get(entry.key()))) {
-                result.copyFrom(before, entry.key());
-            } else {
-                result.set(entry.key(), entry);
-            }
-        }
-        return result.buildSharing(before);
-    }
-
-    private static HashTrie<Bytes, Entry> applyUpdates(
-            HashTrie<Bytes, Entry> before, Collection<KeyChange<Bytes, Entry>> updates) {
-        HashTrie<Bytes, Entry> result = before;
-        for (KeyChange<Bytes, Entry> update : updates) {
-            Entry entry = update.entry();
-            Entry visible = entry != null && entry.isShown() ? entry : null;
-            if (!Objects.equals(visible, result.get(update.key()))) {
-                result = result.with(update.key(), visible);
-            }
-        }
-        return result;
+        return () -> new Moment(number, collected.applyTo(previous.entries()), digest, writer, gcWatermark);
     }
 
     /** Runs the captured work, and wakes the subscribers. Returns false, since the task needs no further run. */
@@ -198,7 +206,7 @@ public final class Moments {
             try {
                 latest = next.get();
             } catch (RuntimeException | Error failure) {
-                loop.run(() -> pendingUpdates = null); // The captured updates are lost, so the next snapshot reads all.
+                loop.run(() -> pendingUpdates = null); // The captured updates are lost.
                 throw failure;
             } finally {
                 isSnapshotInProgress.set(false);
@@ -220,18 +228,21 @@ public final class Moments {
          */
         private long requiredNumber;
 
+        /** The number that the last snapshot must have at least, once the streams are completed. */
+        private volatile long finalNumber;
+
         MomentSubscription(CoreSubscriber<? super Moment> subscriber) {
             super(subscriber, subscribers);
         }
 
         @Override
         public @Nullable Moment next() {
-            boolean isAwaitingSnapshot = requiredNumber > lastEmittedNumber;
-            if (!isAwaitingSnapshot) {
+            if (!isAwaitingSnapshot()) {
                 requiredNumber = changeCount.get();
-            }
-            if (requiredNumber == lastEmittedNumber) {
-                return null;
+                if (!isAwaitingSnapshot()) {
+                    return null;
+                }
+                awaitingCount.incrementAndGet();
             }
             Moment moment = latest;
             if (moment == null || moment.number() < requiredNumber) {
@@ -239,12 +250,30 @@ public final class Moments {
                 return null;
             }
             lastEmittedNumber = moment.number();
+            awaitingCount.decrementAndGet();
             return moment;
         }
 
+        /** Returns whether the subscriber has had demand since the topic changed. */
+        private boolean isAwaitingSnapshot() {
+            return requiredNumber > lastEmittedNumber;
+        }
+
         @Override
-        protected boolean isUpToDate() {
-            return lastEmittedNumber == changeCount.get();
+        protected void markEnd() {
+            finalNumber = changeCount.get();
+        }
+
+        @Override
+        protected boolean hasReachedEnd(@Nullable Moment element) {
+            return lastEmittedNumber >= finalNumber;
+        }
+
+        @Override
+        protected void release() {
+            if (isAwaitingSnapshot()) {
+                awaitingCount.decrementAndGet();
+            }
         }
     }
 }

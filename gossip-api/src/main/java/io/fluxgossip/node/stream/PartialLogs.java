@@ -3,12 +3,12 @@ package io.fluxgossip.node.stream;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.context.KeyChange;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -24,7 +24,7 @@ import reactor.core.publisher.Flux;
  */
 public final class PartialLogs {
 
-    private final Function<Part, ChangeLog<Bytes, Entry>> logFactory;
+    private final Function<Part, PartLog> logFactory;
 
     private final Map<Part, SharedLog> logs = new ConcurrentHashMap<>();
 
@@ -45,17 +45,31 @@ public final class PartialLogs {
         record Prefix(Bytes prefix) implements Part {}
     }
 
+    /**
+     * The log of a part.
+     *
+     * @param onChange receives each change of the part before the log does
+     */
+    public record PartLog(ChangeLog<Bytes, Entry> log, Consumer<KeyChange<Bytes, Entry>> onChange) {}
+
     /** A log with the number of its subscribers. */
     private static final class SharedLog {
         private final ChangeLog<Bytes, Entry> log;
+        private final Consumer<KeyChange<Bytes, Entry>> onChange;
         private int referenceCount;
 
-        SharedLog(ChangeLog<Bytes, Entry> log) {
-            this.log = log;
+        SharedLog(PartLog created) {
+            this.log = created.log;
+            this.onChange = created.onChange;
+        }
+
+        void append(LoggedChange<Bytes, Entry> logged) {
+            onChange.accept(logged.change());
+            log.append(logged);
         }
     }
 
-    public PartialLogs(Function<Part, ChangeLog<Bytes, Entry>> logFactory) {
+    public PartialLogs(Function<Part, PartLog> logFactory) {
         this.logFactory = logFactory;
     }
 
@@ -114,18 +128,22 @@ public final class PartialLogs {
      * Appends a change to the logs of its key. Called by one thread at a time, after the store has changed. The
      * cost grows with the number of different prefix lengths, but not with the number of other logs.
      */
-    public void append(KeyChange<Bytes, Entry> change) {
+    public void append(LoggedChange<Bytes, Entry> logged) {
         if (logs.isEmpty()) {
             return;
         }
-        Bytes key = change.key();
-        logsByKey.getOrDefault(key, Set.of()).forEach(shared -> shared.log.append(List.of(change)));
+        Bytes key = logged.change().key();
+        logsByKey.getOrDefault(key, Set.of()).forEach(shared -> shared.append(logged));
         for (int length : logCountByPrefixLength.headMap(key.size(), true).keySet()) {
             SharedLog shared = logs.get(new Part.Prefix(key.first(length)));
             if (shared != null) {
-                shared.log.append(List.of(change));
+                shared.append(logged);
             }
         }
+    }
+
+    boolean isEmpty() {
+        return logs.isEmpty();
     }
 
     int subscriberCount() {

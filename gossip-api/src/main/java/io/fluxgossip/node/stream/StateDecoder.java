@@ -3,7 +3,6 @@ package io.fluxgossip.node.stream;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
-import io.fluxgossip.protocol.table.HashTrie;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,7 +23,7 @@ public final class StateDecoder<K, V> {
 
     private final EntryCodec<K, V> codec;
     private final ValueDecoder<V> valueDecoder;
-    private HashTrie<Bytes, Entry> previousEntries = HashTrie.empty();
+    private @Nullable Moment previous;
     private Rows<K, V> rows = Rows.empty();
 
     /**
@@ -56,8 +55,8 @@ public final class StateDecoder<K, V> {
     }
 
     public Rows<K, V> decode(Moment moment) {
-        previousEntries.forEachChange(moment.entries(), this::update);
-        previousEntries = moment.entries();
+        moment.forEachChangeSince(previous, this::update);
+        previous = moment;
         return rows;
     }
 

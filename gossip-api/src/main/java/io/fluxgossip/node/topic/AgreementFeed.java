@@ -5,7 +5,7 @@ import io.fluxgossip.Agreement;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.GossipCore;
@@ -39,7 +39,7 @@ public final class AgreementFeed {
 
     private final Loop loop;
     private final GossipCore core;
-    private final Pipeline.Inlet inlet;
+    private final Inlet inlet;
     private final String topic;
     private final Joining joining;
     private final Quorums quorums;
@@ -66,8 +66,7 @@ public final class AgreementFeed {
      */
     private record Report(Effect.Agreed counts, long atMillis) {}
 
-    public AgreementFeed(
-            Loop loop, GossipCore core, Pipeline.Inlet inlet, String topic, Joining joining, Quorums quorums) {
+    public AgreementFeed(Loop loop, GossipCore core, Inlet inlet, String topic, Joining joining, Quorums quorums) {
         this.loop = loop;
         this.core = core;
         this.inlet = inlet;

@@ -141,13 +141,8 @@ final class ConvergedStates {
      */
     private Moment withoutExpired(Moment candidate, Moment newest) {
         List<Bytes> expiredKeys = new ArrayList<>();
-        candidate.entries().forEachDifference(newest.entries(), key -> {
-            Entry entry = candidate.entries().get(key);
-            if (entry == null || !entry.expires()) {
-                return;
-            }
-            boolean isStillVisible = newest.entries().get(key) != null;
-            if (!isStillVisible) {
+        newest.forEachChangeSince(candidate, (key, entry, newer) -> {
+            if (entry != null && entry.expires() && newer == null) {
                 Entry stored = store.get(key);
                 boolean isSuperseded = stored != null && !stored.isSameWriteAs(entry);
                 if (!isSuperseded) {
@@ -280,7 +275,7 @@ final class ConvergedStates {
             }
 
             @Override
-            protected boolean isUpToDate() {
+            protected boolean hasReachedEnd(@Nullable Moment element) {
                 return lastEmitted != null;
             }
         }

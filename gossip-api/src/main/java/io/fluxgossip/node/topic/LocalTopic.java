@@ -33,9 +33,10 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.pipeline.BatchWriter;
-import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.ChangeStreams;
 import io.fluxgossip.node.stream.LatestValueSubscription;
+import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
@@ -71,7 +72,7 @@ import reactor.util.retry.Retry;
  * The implementation of {@link Topic}: one topic that is open on this node. Merging topics and event topics are
  * wrappers around an instance of this class as well.
  *
- * <p>A write is encoded on the caller's thread, and enters the loop through the topic's {@link Pipeline.Inlet}. A read
+ * <p>A write is encoded on the caller's thread, and enters the loop through the topic's {@link Inlet}. A read
  * uses the store directly, without the loop. All updates that the core applies, local and received, return through
  * {@link #onUpdates} and are passed to the streams. The other calls are delegated: those for single changes to {@link
  * ChangeStreams}, for whole states to {@link WholeTopicReader}, for acknowledgements to {@link WriteReceipts}, and for
@@ -87,7 +88,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private final Loop loop;
     private final GossipCore core;
     private final Members members;
-    private final Pipeline.Inlet inlet;
+    private final Inlet inlet;
     private final Lifecycle lifecycle;
     private final WriteReceipts receipts;
     private final TopicSpec<K, V> spec;
@@ -152,11 +153,12 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             Loop loop,
             GossipCore core,
             Members members,
-            Pipeline.Inlet inlet,
+            Inlet inlet,
             Lifecycle lifecycle,
             WriteReceipts receipts,
             AgreementFeed agreement,
             ViewEngine views,
+            LogBudget logBudget,
             TopicSpec<K, V> spec,
             Replica replica,
             @Nullable MergedTopic merged,
@@ -183,7 +185,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                 : null;
 
         this.mode = spec.config().mode();
-        this.streams = new ChangeStreams<>(store, codec, loop.delivery());
+        this.streams = new ChangeStreams<>(store, codec, logBudget);
         this.wholeTopic =
                 new WholeTopicReader<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, ready);
         this.modeSubscribers = new Subscribers(loop.delivery());
@@ -212,7 +214,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return lifecycle.gate();
     }
 
-    public Pipeline.Inlet inlet() {
+    public Inlet inlet() {
         return inlet;
     }
 
@@ -265,9 +267,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     @Override
     public Mono<Version> put(K key, V value, Put options) {
         PutParts parts = Access.parts(options, PutParts.class);
-        Mono<Version> write =
-                Mono.defer(() -> inlet.write(codec.encodeWrite(key, value, parts.lease(), parts.condition())));
-        Mono<Version> applied = parts.condition() == null ? write : readyGate().runWhenOpen(write);
+        Function<Thread, Mono<Version>> write =
+                caller -> inlet.write(caller, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
+        Mono<Version> applied =
+                parts.condition() == null ? Mono.defer(() -> write.apply(Thread.currentThread())) : whenReady(write);
         Ack ack = parts.heldBy();
         return ack == null
                 ? applied
@@ -282,27 +285,38 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
-        return readyGate()
-                .runWhenOpen(Conflicts.retryOnConflict(Mono.defer(() -> updateOnce(codec.encodeKey(key), change))));
+        return whenReady(caller -> {
+            Bytes encoded = codec.encodeKey(key);
+            return inlet.update(caller, encoded, replica, held -> attempt(encoded, held, change));
+        });
+    }
+
+    /** Creates a write when the topic is ready. The function receives the thread that has subscribed. */
+    private Mono<Version> whenReady(Function<Thread, Mono<Version>> write) {
+        return Mono.defer(() -> {
+            Thread caller = Thread.currentThread();
+            return readyGate().runWhenOpen(Mono.defer(() -> write.apply(caller)));
+        });
     }
 
     /**
-     * Reads a key, applies the function, and writes the result; fails with a conflict if the key has changed meanwhile.
+     * Applies the function to an entry. The resulting write fails with a conflict if the key has changed meanwhile.
      * A null result deletes the key. A replaced value keeps its remaining lifetime, and a new one gets the topic's.
      */
-    private Mono<Version> updateOnce(Bytes key, Function<@Nullable V, @Nullable V> change) {
-        Entry held = replica.get(key);
+    private Inlet.@Nullable Attempt attempt(
+            Bytes key, @Nullable Entry held, Function<@Nullable V, @Nullable V> change) {
+
         V oldValue = held == null || !held.isShown() ? null : codec.decodeValue(held);
         V newValue = change.apply(oldValue);
         if (oldValue == null && newValue == null) {
-            return Mono.empty();
+            return null;
         }
         Predicate<@Nullable Entry> isUnchanged = isUnchangedSince(held);
         Bytes value = newValue == null ? null : codec.encodeValue(key, newValue);
         if (value == null) {
-            return inlet.write(new PendingWrite(key, null, null, isUnchanged));
+            return Inlet.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
         }
-        return inlet.write(
+        return Inlet.Attempt.of(
                 oldValue == null
                         ? new PendingWrite(key, value, codec.parts().lease(), isUnchanged)
                         : PendingWrite.thatKeepsLease(key, value, isUnchanged));
@@ -332,9 +346,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         }
         Predicate<@Nullable Entry> condition =
                 entry -> entry != null && entry.version().equals(expected);
-        return readyGate()
-                .runWhenOpen(
-                        Mono.defer(() -> inlet.write(new PendingWrite(codec.encodeKey(key), null, null, condition))));
+        return whenReady(caller -> inlet.write(caller, new PendingWrite(codec.encodeKey(key), null, null, condition)));
     }
 
     @Override

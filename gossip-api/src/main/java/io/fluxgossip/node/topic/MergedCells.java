@@ -6,11 +6,10 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -52,7 +51,7 @@ public final class MergedCells<K, V> {
 
     private final Loop loop;
     private final GossipCore core;
-    private final Pipeline.Inlet inlet;
+    private final Inlet inlet;
     private final EntryCodec<K, V> codec;
     private final MergedTopic topic;
     private final Supplier<Mode> mode;
@@ -63,7 +62,7 @@ public final class MergedCells<K, V> {
     MergedCells(
             Loop loop,
             GossipCore core,
-            Pipeline.Inlet inlet,
+            Inlet inlet,
             EntryCodec<K, V> codec,
             MergedTopic topic,
             Supplier<Mode> mode,
@@ -118,7 +117,7 @@ public final class MergedCells<K, V> {
             K key, int valueSize, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> createCell) {
         return Mono.defer(() -> {
             Bytes keyBytes = codec.encodeKey(key);
-            return inlet.write(() -> createCell.apply(topic, keyBytes), keyBytes.size() + valueSize);
+            return inlet.write(keyBytes, () -> createCell.apply(topic, keyBytes), keyBytes.size() + valueSize);
         });
     }
 
@@ -148,20 +147,19 @@ public final class MergedCells<K, V> {
      *     remove the key
      */
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable Bytes> change) {
-        return Conflicts.retryOnConflict(Mono.defer(() -> {
+        return Mono.defer(() -> {
             Bytes keyBytes = codec.encodeKey(key);
-            Entry read = store().get(keyBytes);
-            Bytes newValue = change.apply(read == null || !read.isShown() ? null : codec.decodeValue(read));
-            return inlet.write(
-                    () -> {
-                        Entry current = store().get(keyBytes);
-                        if (!Objects.equals(current, read)) {
-                            throw new WriteConflictException(codec.topic(), current == null ? null : current.version());
-                        }
-                        return newValue == null ? topic.remove(keyBytes) : topic.put(keyBytes, newValue);
-                    },
-                    keyBytes.size() + (newValue == null ? 0 : newValue.size()));
-        }));
+            return inlet.update(Thread.currentThread(), keyBytes, store(), read -> attempt(keyBytes, read, change));
+        });
+    }
+
+    private Inlet.Attempt attempt(Bytes key, @Nullable Entry read, Function<@Nullable V, @Nullable Bytes> change) {
+        Bytes newValue = change.apply(read == null || !read.isShown() ? null : codec.decodeValue(read));
+        return new Inlet.Attempt(
+                /* isRemoval= */ false, key.size() + (newValue == null ? 0 : newValue.size()), () -> {
+                    inlet.requireUnchanged(read, store().get(key));
+                    return newValue == null ? topic.remove(key) : topic.put(key, newValue);
+                });
     }
 
     // Called by the topic

@@ -526,8 +526,11 @@ public final class ViewEngine {
         /** The number of rows that the inputs had when the scan began; -1 before. */
         private long scanSize = -1;
 
-        /** How many inputs the operator has seen, with a fraction for a part of one. */
-        private double scannedInputs;
+        /** Number of inputs that the operator has seen completely, counted from the last one. */
+        private int scannedInputs;
+
+        /** The part of the next input that the operator has seen, from 0 to below 1. */
+        private double scannedShare;
 
         DerivedStage(Query.Derived<T> query, List<Stage<?>> inputs) {
             super(query, inputs);
@@ -544,7 +547,7 @@ public final class ViewEngine {
                 publishDerived(operator.update(this));
             } else if (scanSize < 0) {
                 scanSize = inputs.stream()
-                        .limit(inputs.size() - (long) scannedInputs)
+                        .limit(indexInScan() + 1L)
                         .mapToLong(input -> rowsOf(input).size())
                         .sum();
                 scanning.add(this);
@@ -553,10 +556,12 @@ public final class ViewEngine {
 
         /** Shows the operator further rows, and returns about how many. */
         int scanSlice() {
-            int completeInputs = (int) scannedInputs;
-            int rows = Math.max(
-                    1, rowsOf(inputs.get(inputs.size() - 1 - completeInputs)).size());
-            scannedInputs = Math.min(completeInputs + 1, scannedInputs + (double) ROWS_PER_ROUND / rows);
+            int rows = Math.max(1, rowsOf(inputs.get(indexInScan())).size());
+            scannedShare += (double) ROWS_PER_ROUND / rows;
+            if (scannedShare >= 1) {
+                scannedInputs++;
+                scannedShare = 0;
+            }
             if (scannedInputs >= inputs.size()) {
                 scanning.remove(this);
                 due.add(this);
@@ -571,6 +576,11 @@ public final class ViewEngine {
             return Math.min(rows, ROWS_PER_ROUND);
         }
 
+        /** Returns the index of the input that is being scanned; -1 when the scan is complete. */
+        private int indexInScan() {
+            return inputs.size() - 1 - scannedInputs;
+        }
+
         private static Rows<?, ?> rowsOf(Stage<?> input) {
             return (Rows<?, ?>) Objects.requireNonNull(input.result);
         }
@@ -578,8 +588,8 @@ public final class ViewEngine {
         @Override
         @SuppressWarnings("unchecked") // an operator knows the types of its inputs
         public <K, V> Rows<K, V> rowsAt(int index) {
-            double share = scannedInputs - (inputs.size() - 1 - index);
-            return (Rows<K, V>) rowsOf(inputs.get(index)).head(Math.max(0, share));
+            Rows<K, V> all = (Rows<K, V>) rowsOf(inputs.get(index));
+            return index > indexInScan() ? all : all.head(index == indexInScan() ? scannedShare : 0);
         }
 
         @Override

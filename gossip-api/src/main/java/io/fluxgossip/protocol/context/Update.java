@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.context;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,11 @@ public record Update(
     @Override
     public int retainedBytes() {
         return previous == null ? 0 : previous.payloadBytes();
+    }
+
+    @Override
+    public @Nullable Supplier<Entry> shownEntry() {
+        return entry != null && entry.isShown() ? KeyChange.super.shownEntry() : null;
     }
 
     /** Whether the key has changed to the write with this version. */

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.merge;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The cells are merged lazily, by the first reader, and the result is cached. Any thread may read; readers that race
  * compute equal results.
  */
-final class MergedKey {
+final class MergedKey implements Supplier<Entry> {
 
     private final Bytes key;
     private final Cells cells;
@@ -65,6 +66,11 @@ final class MergedKey {
             cachedMerged = result;
         }
         return result;
+    }
+
+    @Override
+    public Entry get() {
+        return entry();
     }
 
     private Entry merge() {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,11 @@ public final class MergedStore implements Store {
         @Override
         public @Nullable Entry entry() {
             return after == null ? null : after.entry();
+        }
+
+        @Override
+        public @Nullable Supplier<Entry> shownEntry() {
+            return after != null && after.cells().isShown() ? after : null;
         }
 
         @Override
@@ -208,7 +214,6 @@ public final class MergedStore implements Store {
 
     @Override
     public StoreSnapshot<Bytes, Entry> snapshot() {
-        HashTrie<Bytes, MergedKey> keys = snapshot.keys;
-        return new TrieSnapshot<>(() -> keys, MergedKey::entry);
+        return TrieSnapshot.of(snapshot.keys);
     }
 }

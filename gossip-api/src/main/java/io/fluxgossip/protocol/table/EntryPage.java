@@ -6,7 +6,10 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.KeyRanges;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.StreamSupport;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * grow, shrink or split a page, the table replaces it as a whole, so a reader of the old page still finds everything
  * that was there when it began.
  */
-final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
+final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> {
 
     private static final int MIN_SLOTS = 4;
     private static final int MAX_SLOTS = 1_024;
@@ -60,6 +63,9 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
 
     /** Number of entries, including those in {@link #overflow}. */
     private int size;
+
+    /** The result of {@link #sorted}, which readers share. It is weak, since the table may keep this page for long. */
+    private volatile @Nullable WeakReference<EntryTree> sorted;
 
     private EntryPage(int depth, int epoch, @Nullable Entry[] slots) {
         this.depth = depth;
@@ -96,12 +102,11 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
     /**
      * Returns one half of a split: a page with the entries whose hash has this bit, 0 or 1, after the common prefix.
      */
-    EntryPage half(int bit) {
+    EntryPage splitOff(int bit) {
         EntryPage half = new EntryPage(depth + 1, epoch, new @Nullable Entry[slotCountFor(size / 2)]);
         for (Entry entry : this) {
             int hash = hash(entry.key());
-            int bitAfterPrefix = (hash << depth) >>> (Integer.SIZE - 1);
-            if (bitAfterPrefix == bit) {
+            if (EntryTree.bitOf(hash, depth) == bit) {
                 half.put(entry, hash);
             }
         }
@@ -203,11 +208,7 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
                 .iterator();
     }
 
-    /** Iterates over the entries, except those that a page of a snapshot has in the same slot. */
-    Iterator<Entry> iteratorWithout(EntryPage other) {
-        return iteratorWithout(other.slots);
-    }
-
+    /** Iterates over the entries, except those that another page has in the same slot. */
     @SuppressWarnings("ReferenceEquality") // a copy of a page has the same objects
     private Iterator<Entry> iteratorWithout(@Nullable Entry[] skipped) {
         Iterator<Entry> overflowEntries = overflow.values().iterator();
@@ -242,6 +243,41 @@ final class EntryPage implements PageDirectory.Page, Iterable<Entry> {
                 return entry;
             }
         };
+    }
+
+    // For pages of a snapshot, which no longer change
+
+    @Override
+    public EntryTree sorted() {
+        WeakReference<EntryTree> cached = sorted;
+        EntryTree tree = cached == null ? null : cached.get();
+        if (tree == null) {
+            List<Entry> entries = new ArrayList<>(size);
+            forEach(entries::add);
+            tree = EntryBucket.treeOf(entries, depth);
+            sorted = new WeakReference<>(tree);
+        }
+        return tree;
+    }
+
+    @Override
+    public EntryTree half(int depthInTree, int bit) {
+        return sorted().half(depthInTree, bit);
+    }
+
+    /** Passes on each key that differs in a newer page for the same hashes. */
+    void forEachDifference(EntryPage newer, HashTrie.ChangeConsumer<Bytes, Entry> action) {
+        newer.iteratorWithout(slots).forEachRemaining(entry -> {
+            Entry previous = get(entry.key(), hash(entry.key()));
+            if (!entry.equals(previous)) {
+                action.accept(entry.key(), previous, entry);
+            }
+        });
+        iteratorWithout(newer.slots).forEachRemaining(previous -> {
+            if (newer.get(previous.key(), hash(previous.key())) == null) {
+                action.accept(previous.key(), previous, null);
+            }
+        });
     }
 
     // For the writing thread only

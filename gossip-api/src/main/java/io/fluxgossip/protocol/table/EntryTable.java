@@ -136,7 +136,7 @@ public final class EntryTable implements Iterable<Entry> {
         if (page.isFull() && page.canResize()) {
             pages.put(hash, page.resized());
         } else if (page.isFull() && pages.canSplit(page, size)) {
-            pages.split(hash, page.half(0), page.half(1));
+            pages.split(hash, page.splitOff(0), page.splitOff(1));
         }
     }
 
@@ -152,12 +152,12 @@ public final class EntryTable implements Iterable<Entry> {
     }
 
     /**
-     * Returns an immutable snapshot of all entries, which any thread may read at any time. Only the directory is
-     * copied, so the cost grows with the number of pages and not of entries.
+     * Returns an immutable snapshot of all entries, which any thread may read at any time. The cost grows with the
+     * number of pages and not of entries.
      */
     public TableSnapshot snapshot() {
         epoch++;
-        return new TableSnapshot(pages.copy());
+        return TableSnapshot.of(pages);
     }
 
     /**

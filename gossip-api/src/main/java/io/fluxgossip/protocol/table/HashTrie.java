@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,18 +100,13 @@ public final class HashTrie<K extends Comparable<K>, V> {
         return found == null ? null : found.key;
     }
 
-    /** Calls the action with each key that only one of the maps has, or that differs in them, in hash order. */
-    public void forEachDifference(HashTrie<K, V> other, Consumer<K> action) {
-        forEachChange(other, (key, ours, theirs) -> action.accept(key));
-    }
-
     /** Receives a key with its values in two maps. Null stands for no value. */
     @FunctionalInterface
     public interface ChangeConsumer<K, V> {
         void accept(K key, @Nullable V ours, @Nullable V theirs);
     }
 
-    /** Works like {@link #forEachDifference}, and passes the values as well. */
+    /** Calls the action with each key that only one of the maps has, or that differs in them, in hash order. */
     public void forEachChange(HashTrie<K, V> other, ChangeConsumer<K, V> action) {
         forEachChange(root, other.root, 0, action);
     }
@@ -214,11 +208,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
             if (pending.size() >= MAX_PENDING) {
                 buildSharing(similar);
             }
-        }
-
-        /** Like {@link HashTrie#nextDifference}. Keys after {@code after} must not have changed since it was null. */
-        public @Nullable K nextDifference(HashTrie<K, V> other, @Nullable K after) {
-            return (after == null ? buildSharing(other) : applied).nextDifference(other, after);
         }
 
         /** Returns the present content. */

@@ -1,7 +1,6 @@
 package io.fluxgossip.protocol.table;
 
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -53,23 +52,6 @@ public final class PageDirectory<P extends PageDirectory.Page> implements Iterab
         AtomicReferenceArray<P> slots = new AtomicReferenceArray<>(1);
         slots.set(0, firstPage);
         return new PageDirectory<>(slots);
-    }
-
-    /** Returns a directory of these pages, which are in the order of hashes and cover all of them. */
-    static <P extends Page> PageDirectory<P> of(List<P> pages) {
-        int maxDepth = pages.stream().mapToInt(Page::depth).max().orElseThrow();
-        PageDirectory<P> directory = new PageDirectory<>(new AtomicReferenceArray<P>(1 << maxDepth));
-        long hash = 0;
-        for (P page : pages) {
-            directory.put((int) hash, page);
-            hash += HASH_COUNT >>> page.depth();
-        }
-        return directory;
-    }
-
-    /** Returns a shallow copy. It keeps the current pages when they are replaced in this directory. */
-    public PageDirectory<P> copy() {
-        return new PageDirectory<>(copySlots(slots.length()));
     }
 
     /** Returns the first bits of a hash, as an index into a directory of this length. */

@@ -4,32 +4,43 @@ import io.fluxgossip.protocol.context.KeyChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a key-value store at one moment. It shares unchanged parts with the store, and any thread may read it.
+ * An immutable map with the content of a key-value store. It shares unchanged parts with the store and with the maps
+ * that are derived from it, and retains no value that it does not contain. Any thread may read it.
+ *
+ * <p>Two snapshots of one store are compared without visiting the parts that they share. A comparison may also report
+ * a key whose two values are equal, but different objects.
  */
 public interface StoreSnapshot<K, V> {
 
-    /** Returns a copy of this content. */
-    Copy<K, V> copy();
+    /** Returns the value of a key; null if it has none. */
+    @Nullable
+    V get(K key);
 
-    /** Returns a copy of the same store without any key. */
-    Copy<K, V> emptyCopy();
+    /** Returns a snapshot of the same store without any key. */
+    StoreSnapshot<K, V> cleared();
+
+    /** Returns a snapshot in which a key has this value, or is removed if the value is null. */
+    default StoreSnapshot<K, V> with(K key, @Nullable V value) {
+        return with(key, value, cleared());
+    }
+
+    /** Works like {@link #with(Object, Object)}, and shares the parts that become equal with a similar snapshot. */
+    StoreSnapshot<K, V> with(K key, @Nullable V value, StoreSnapshot<K, V> similar);
 
     /**
-     * A copy of a store that catches up with later snapshots, in <i>passes</i> over all keys. It skips the parts that
-     * it shares with a snapshot, and keeps only those that it has visited. Used by one thread at a time.
+     * Returns the next key that differs in a newer snapshot; null if there is none. All snapshots of a store have
+     * their keys in the same order.
+     *
+     * @param after the key after which the search begins; null to begin with the first one
      */
-    interface Copy<K, V> {
+    @Nullable
+    KeyChange<K, V> nextDifference(StoreSnapshot<K, V> newer, @Nullable K after);
 
-        /**
-         * Adopts the next key that differs in a snapshot, and returns its change; null at the end of a pass.
-         *
-         * @param snapshot of the same store, and not older than any that this copy has seen
-         */
-        @Nullable
-        KeyChange<K, V> adoptNext(StoreSnapshot<K, V> snapshot);
+    /** Passes each key that differs in a newer snapshot to the action, in no particular order. */
+    void forEachDifference(StoreSnapshot<K, V> newer, HashTrie.ChangeConsumer<K, V> action);
 
-        /** Returns the value of a key. Valid only between two passes. */
-        @Nullable
-        V get(K key);
+    /** Estimates the bytes, without values, that the store copies for this snapshot in so many further changes. */
+    default long bytesCopiedBy(long changes) {
+        return 0;
     }
 }

@@ -6,30 +6,25 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.stream.ChangeLog;
 import io.fluxgossip.node.stream.KeyedSubscription;
 import io.fluxgossip.node.stream.LatestValueSubscription;
+import io.fluxgossip.node.stream.LoggedChange;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.table.TrieSnapshot;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jetbrains.lincheck.Lincheck;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -40,39 +35,6 @@ import reactor.core.scheduler.Schedulers;
 @Tag("interleavings")
 class InterleavingsTest {
     private static final int ORDERS = Integer.getInteger("gossip.orders", 500);
-
-    /** A timer would change objects of a scenario from a thread that Lincheck does not control, so none fires. */
-    @BeforeAll
-    static void stopTimers() {
-        Schedulers.setFactory(new Schedulers.Factory() {
-            @Override
-            public Scheduler newParallel(int parallelism, ThreadFactory threads) {
-                return new NoTimers();
-            }
-        });
-    }
-
-    @AfterAll
-    static void restoreTimers() {
-        Schedulers.resetFactory();
-    }
-
-    private static final class NoTimers implements Scheduler {
-        @Override
-        public Disposable schedule(Runnable task) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-            return Disposables.never();
-        }
-
-        @Override
-        public Worker createWorker() {
-            throw new UnsupportedOperationException();
-        }
-    }
 
     /** Starts a thread for each task, so that Lincheck decides when it runs. */
     private static final class Threads implements Executor {
@@ -192,11 +154,31 @@ class InterleavingsTest {
         explore(() -> threeTasks((afterwards, relief) -> {
             SerialLoop loop = new SerialLoop(afterwards, relief, 1);
             return task -> {
-                if (!loop.tryRunDirectly(task, () -> false)) {
+                if (!loop.tryRunDirectly(task)) {
                     loop.run(task);
                 }
             };
         }));
+    }
+
+    /** Another thread may pause between queueing its task and counting it, so that the loop looks idle. */
+    @Test
+    void callsOfOneThreadRunInTheirOrder() {
+        explore(() -> {
+            Threads threads = new Threads();
+            SerialLoop loop = new SerialLoop(() -> {}, threads, 8);
+            int[] value = new int[1];
+            Executor calls = task -> {
+                if (!loop.tryRunDirectly(task)) {
+                    loop.runReserved(task);
+                }
+            };
+            threads.execute(() -> loop.runReserved(() -> {}));
+            calls.execute(() -> loop.runReserved(() -> value[0] = 1));
+            calls.execute(() -> value[0] = 2);
+            threads.join();
+            check(value[0] == 2, "the later write is applied last");
+        });
     }
 
     /** A store of one key with its log, on threads that Lincheck controls. */
@@ -210,7 +192,7 @@ class InterleavingsTest {
                         key -> value.get(),
                         any -> true,
                         () -> TrieSnapshot.<String, Integer>of(Stream.of(value.get()), any -> "k")),
-                delivery,
+                Deliveries.budgetOn(delivery),
                 delivery::runInLoop);
 
         private record Written(String key, Integer previous, Integer entry, int retainedBytes)
@@ -218,8 +200,8 @@ class InterleavingsTest {
 
         /** @param bytes the size that the replaced value is said to have */
         void increment(int bytes) {
-            delivery.runInLoop(
-                    () -> log.append(List.of(new Written("k", value.get(), value.incrementAndGet(), bytes))));
+            delivery.runInLoop(() ->
+                    log.append(new LoggedChange<>(new Written("k", value.get(), value.incrementAndGet(), bytes))));
         }
 
         Flux<Integer> values(boolean updatesOnly) {
@@ -320,7 +302,7 @@ class InterleavingsTest {
         explore(() -> {
             Threads threads = new Threads();
             Scheduler own = Schedulers.fromExecutor(threads);
-            Loop loop = new Loop(new NodeId("n", 1), own, own, () -> {}, () -> {});
+            Loop loop = new Loop(new NodeId("n", 1), own, own, () -> {}, () -> {}, (task, delay) -> {});
             AtomicInteger applied = new AtomicInteger();
             AtomicInteger atTheEnd = new AtomicInteger();
             AtomicInteger result = new AtomicInteger(-1);

@@ -39,4 +39,20 @@ class SerialLoopTest {
         assertThat(tasks).hasValue(35);
         assertThat(relief).isEmpty();
     }
+
+    @Test
+    void lanesTakeTurnsAndEachKeepsItsOrder() {
+        SerialLoop loop = new SerialLoop(() -> {}, Runnable::run);
+        List<Integer> order = new ArrayList<>();
+
+        loop.run(() -> {
+            IntStream.range(0, 5_000).forEach(call -> loop.run(() -> order.add(call)));
+            IntStream.range(5_000, 10_000)
+                    .forEach(frame -> loop.run(SerialLoop.Lane.BACKGROUND, () -> order.add(frame)));
+        });
+
+        assertThat(order.subList(0, 257)).contains(0, 5_000);
+        assertThat(order).filteredOn(task -> task < 5_000).hasSize(5_000).isSorted();
+        assertThat(order).filteredOn(task -> task >= 5_000).hasSize(5_000).isSorted();
+    }
 }

@@ -10,6 +10,7 @@ import io.fluxgossip.protocol.context.KeyChange;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +23,8 @@ class TableSnapshotTest {
     private final Map<Bytes, Entry> stored = new HashMap<>();
     private final Map<Bytes, Entry> copied = new HashMap<>();
     private long timestamp;
+    private StoreSnapshot<Bytes, Entry> copy = table.snapshot();
+    private @Nullable Bytes lastAdopted;
 
     private void write(SplittableRandom random, int count, int keys) {
         int removedOneIn = random.nextInt(1, 6);
@@ -39,9 +42,11 @@ class TableSnapshotTest {
     }
 
     /** Returns false at the end of a pass. */
-    private boolean adoptNext(StoreSnapshot.Copy<Bytes, Entry> copy, TableSnapshot snapshot) {
-        KeyChange<Bytes, Entry> change = copy.adoptNext(snapshot);
+    private boolean adoptNext(TableSnapshot snapshot) {
+        KeyChange<Bytes, Entry> change = copy.nextDifference(snapshot, lastAdopted);
+        lastAdopted = change == null ? null : change.key();
         if (change != null) {
+            copy = copy.with(change.key(), change.entry(), snapshot);
             assertThat(change.previous()).isEqualTo(copied.get(change.key())).isNotEqualTo(change.entry());
             copied.compute(change.key(), (key, old) -> change.entry());
         }
@@ -52,11 +57,11 @@ class TableSnapshotTest {
     @ValueSource(ints = {1, 50, 700, 5_000, 30_000})
     void changesLeadToEachSnapshotAlthoughPagesSplitDuringAPass(int keys) {
         SplittableRandom random = new SplittableRandom(keys);
-        StoreSnapshot.Copy<Bytes, Entry> copy = table.snapshot().emptyCopy();
+
         for (int round = 0; round < 10; round++) {
             write(random, random.nextInt(keys + 1), keys);
             TableSnapshot snapshot = table.snapshot();
-            while (adoptNext(copy, snapshot)) {
+            while (adoptNext(snapshot)) {
                 if (random.nextInt(keys / 4 + 2) == 0) {
                     write(random, keys / 4, keys);
                     snapshot = table.snapshot();
@@ -64,11 +69,35 @@ class TableSnapshotTest {
             }
             Map<Bytes, Entry> expected = Map.copyOf(stored);
             write(random, keys / 10, keys);
-            while (adoptNext(copy, snapshot)) {
+            while (adoptNext(snapshot)) {
                 // The second pass reads one snapshot, which later writes do not change.
             }
             assertThat(copied).isEqualTo(expected);
             expected.forEach((key, entry) -> assertThat(copy.get(key)).isSameAs(entry));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50, 700, 200_000})
+    void differencesLeadFromAChangedSnapshotToALaterOne(int keys) {
+        SplittableRandom random = new SplittableRandom(keys);
+        for (int round = 0; round < 6; round++) {
+            for (int i = random.nextInt(100); i > 0; i--) {
+                Bytes key = Bytes.utf8("k" + random.nextInt(keys));
+                Entry own = random.nextBoolean() ? null : new Entry(key, key, new Version(++timestamp, ORIGIN));
+                copy = copy.with(key, own);
+                copied.compute(key, (same, old) -> own);
+            }
+            write(random, random.nextInt(keys + 1), keys);
+            TableSnapshot later = table.snapshot();
+
+            copy.forEachDifference(
+                    later,
+                    (key, before, after) -> assertThat(after == null ? copied.remove(key) : copied.put(key, after))
+                            .isSameAs(before));
+
+            assertThat(copied).isEqualTo(stored);
+            copy = later;
         }
     }
 }

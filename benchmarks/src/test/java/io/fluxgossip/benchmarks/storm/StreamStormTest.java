@@ -1,0 +1,15 @@
+package io.fluxgossip.benchmarks.storm;
+
+import io.fluxgossip.storm.StormSeeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the {@link StreamStorm}. */
+@Tag("storm")
+class StreamStormTest {
+
+    @Test
+    void subscribersOfAnySpeedStayFreshAndRetainOnlyWhatTheyHaveSeen() {
+        StormSeeds.each("streams", 50, StreamStorm::run);
+    }
+}

@@ -1,0 +1,147 @@
+package io.fluxgossip.node.loop;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Holds calls back, and later starts them in their order, one after the other on one thread. The gate is
+ * open while it has no <i>holds</i>. A call passes an open gate at once, unless earlier calls of its thread have not
+ * been started yet. Safe for any thread.
+ */
+public final class OrderedGate {
+
+    private final Scheduler threads;
+    private final Runnable onIdle;
+
+    // Guarded by this object
+
+    /** The waiting calls in their order, with their callers. Each holds permits of {@link WaitingCalls}. */
+    private final Map<MonoSink<Void>, Thread> waiting = new LinkedHashMap<>();
+
+    /** The number of calls of each thread that wait or are being started. */
+    private final Map<Thread, Integer> countByCaller = new HashMap<>();
+
+    private int holds;
+
+    /** Whether a task for starting the waiting calls is scheduled or running. */
+    private boolean isStarting;
+
+    /** The thread that runs that task. Calls that it makes itself pass, since it may wait for them. */
+    private @Nullable Thread starter;
+
+    /** Whether the gate is open and has no calls. It is written under the lock. */
+    private volatile boolean isIdle = true;
+
+    /** @param onIdle runs when the gate may have become idle */
+    public OrderedGate(Scheduler threads, Runnable onIdle) {
+        this.threads = threads;
+        this.onIdle = onIdle;
+    }
+
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    /** Closes the gate until {@link #release} is called as often. */
+    public synchronized void hold() {
+        holds++;
+        isIdle = false;
+    }
+
+    public void release() {
+        boolean needsStart;
+        synchronized (this) {
+            holds--;
+            needsStart = holds == 0 && !isStarting && !waiting.isEmpty();
+            isStarting |= needsStart;
+            isIdle = holds == 0 && !isStarting;
+        }
+        if (needsStart) {
+            threads.schedule(this::startWaitingCalls);
+        } else {
+            onIdle.run();
+        }
+    }
+
+    /** Returns whether a call of this caller has to wait. */
+    public boolean holdsBack(Thread caller) {
+        if (isIdle) {
+            return false;
+        }
+        synchronized (this) {
+            return holds > 0
+                    || (countByCaller.containsKey(caller)
+                            && !Thread.currentThread().equals(starter));
+        }
+    }
+
+    /**
+     * Returns a call that is subscribed to when it has its turn. Its result is emitted by another task, so that a
+     * caller who blocks there delays no other call.
+     *
+     * @param limit bounds the wait, for example in time
+     */
+    public <T> Mono<T> inTurn(Thread caller, Mono<T> call, UnaryOperator<Mono<Void>> limit) {
+        Mono<Void> turn = Mono.create(sink -> {
+            if (tryEnqueue(sink, caller)) {
+                sink.onCancel(() -> cancel(sink));
+            } else {
+                sink.success();
+            }
+        });
+        return limit.apply(turn).then(call.publishOn(threads));
+    }
+
+    private synchronized boolean tryEnqueue(MonoSink<Void> call, Thread caller) {
+        if (!holdsBack(caller)) {
+            return false;
+        }
+        waiting.put(call, caller);
+        countByCaller.merge(caller, 1, Integer::sum);
+        return true;
+    }
+
+    private synchronized void cancel(MonoSink<Void> call) {
+        Thread caller = waiting.remove(call);
+        if (caller != null) {
+            countDown(caller);
+        }
+    }
+
+    private synchronized void countDown(Thread caller) {
+        countByCaller.computeIfPresent(caller, (thread, count) -> count == 1 ? null : count - 1);
+    }
+
+    private void startWaitingCalls() {
+        for (Map.Entry<MonoSink<Void>, Thread> next = takeNext(); next != null; next = takeNext()) {
+            try {
+                WaitingCalls.deliverResult(next.getKey()::success);
+            } catch (RuntimeException | Error ofCaller) {
+                SerialLoop.logFailure(ofCaller);
+            }
+            countDown(next.getValue());
+        }
+        onIdle.run();
+    }
+
+    /** Removes the first waiting call. If there is none, or the gate has closed again, it ends the task instead. */
+    private synchronized Map.@Nullable Entry<MonoSink<Void>, Thread> takeNext() {
+        if (holds > 0 || waiting.isEmpty()) {
+            isStarting = false;
+            starter = null;
+            isIdle = holds == 0;
+            return null;
+        }
+        starter = Thread.currentThread();
+        Map.Entry<MonoSink<Void>, Thread> first =
+                Map.Entry.copyOf(waiting.entrySet().iterator().next());
+        waiting.remove(first.getKey());
+        return first;
+    }
+}

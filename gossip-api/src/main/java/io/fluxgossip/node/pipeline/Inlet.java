@@ -1,0 +1,276 @@
+package io.fluxgossip.node.pipeline;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.TopicClosedException;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OrderedGate;
+import io.fluxgossip.node.loop.WaitingCalls;
+import io.fluxgossip.node.settings.Telemetry;
+import io.fluxgossip.protocol.AllWritten;
+import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.Written;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.store.Store;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
+/**
+ * The entry point for the application's calls to one topic. It accepts them from any thread, until the topic or the
+ * node is closed.
+ */
+public final class Inlet {
+
+    /** Number of times that an update is repeated after a conflict, before it fails with the last one. */
+    private static final int MAX_RETRIES = 10_000;
+
+    private final Loop loop;
+    private final GossipCore core;
+    private final Telemetry telemetry;
+    private final String topic;
+
+    /** Delays the result of a write for the journal; null if the topic is not durable. */
+    private final @Nullable Supplier<Mono<Void>> journalBarrier;
+
+    /** Bounds the writes that wait for the journal. */
+    private final WaitingCalls.Account writesAwaitingJournal;
+
+    private final WaitingCalls.Account callsAwaitingLoop;
+    private final WaitingCalls.Account callsAwaitingOpening;
+    private final KeyOrder keyOrder;
+
+    /** Holds calls back until the topic has been read from its journal. */
+    private final OrderedGate opening;
+
+    private volatile boolean closed;
+
+    /**
+     * What the function of an update has made of the entry that it has read.
+     *
+     * @param isRemoval whether the attempt is observed as a removal
+     * @param bytes size of the key and value, which is charged to the limit on waiting calls
+     * @param write called within the loop; returns null if there is nothing to write
+     */
+    public record Attempt(boolean isRemoval, int bytes, Supplier<@Nullable PendingWrite> write) {
+
+        public static Attempt of(PendingWrite write) {
+            return new Attempt(write.value() == null, bytesOf(write), () -> write);
+        }
+    }
+
+    Inlet(
+            Loop loop,
+            GossipCore core,
+            Telemetry telemetry,
+            String topic,
+            @Nullable Supplier<Mono<Void>> journalBarrier) {
+        this.loop = loop;
+        this.core = core;
+        this.telemetry = telemetry;
+        this.topic = topic;
+        this.journalBarrier = journalBarrier;
+        String subject = "topic '" + topic + "'";
+        this.writesAwaitingJournal = new WaitingCalls().newAccount(subject);
+        this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
+        this.callsAwaitingOpening = loop.parkedCalls().newAccount(subject);
+        this.keyOrder = new KeyOrder(loop, callsAwaitingLoop);
+        this.opening = new OrderedGate(loop.delivery(), () -> {});
+    }
+
+    private static int bytesOf(PendingWrite write) {
+        Bytes value = write.value();
+        return write.key().size() + (value == null ? 0 : value.size());
+    }
+
+    private static String operation(boolean isRemoval) {
+        return isRemoval ? "gossip.remove" : "gossip.put";
+    }
+
+    /** Applies one write, or a delete if it has no value, and emits its version. */
+    public Mono<Version> write(PendingWrite pending) {
+        return write(Thread.currentThread(), pending);
+    }
+
+    /** Applies a write to which another thread may have subscribed, in the order of the writes of that caller. */
+    public Mono<Version> write(Thread caller, PendingWrite pending) {
+        int permits = WaitingCalls.permitsFor(bytesOf(pending));
+        Mono<Version> write = applyAndAwaitJournal(() -> apply(pending), permits);
+        return observe(
+                operation(pending.value() == null), keyOrder.afterUpdates(caller, pending.key(), permits, write));
+    }
+
+    /**
+     * Applies a write that is computed within the loop, because it depends on what the topic holds at that time.
+     *
+     * @param pending called within the loop; returns null if there is nothing to write, and no version is emitted
+     * @param bytes size of the key and value, which is charged to the limit on waiting calls
+     */
+    public Mono<Version> write(Bytes key, Supplier<@Nullable PendingWrite> pending, int bytes) {
+        return keyOrder.afterUpdates(
+                Thread.currentThread(),
+                key,
+                WaitingCalls.permitsFor(bytes),
+                attempt(new Attempt(/* isRemoval= */ false, bytes, pending), () -> {}));
+    }
+
+    /**
+     * Reads a key, and writes what a function makes of it. Both steps are repeated after each {@link
+     * WriteConflictException}.
+     *
+     * @param change runs outside the loop; returns null if there is nothing to write
+     */
+    public Mono<Version> update(
+            Thread caller, Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change) {
+        return keyOrder.update(
+                caller,
+                key,
+                onApplied -> Mono.defer(() -> updateOnce(key, store, change, onApplied))
+                        .retryWhen(Retry.max(MAX_RETRIES)
+                                .filter(WriteConflictException.class::isInstance)
+                                .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure())));
+    }
+
+    /**
+     * A function that writes nothing, or throws, may have missed a queued write of its caller. That is a conflict too.
+     */
+    private Mono<Version> updateOnce(
+            Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change, Runnable onApplied) {
+        boolean mayMissWrites = callsAwaitingLoop.hasWaitingCalls();
+        Entry read = store.get(key);
+        Mono<Version> withoutWrite = Mono.empty();
+        try {
+            Attempt attempt = change.apply(read);
+            if (attempt != null) {
+                return attempt(attempt, onApplied);
+            }
+        } catch (RuntimeException failure) {
+            withoutWrite = Mono.error(failure);
+        }
+        Callable<Boolean> check = () -> {
+            requireUnchanged(read, store.get(key));
+            return true;
+        };
+        return mayMissWrites ? call(check, 1).then(withoutWrite) : withoutWrite;
+    }
+
+    /** Throws a {@link WriteConflictException} if the entry of a key is no longer the one that an update has read. */
+    public void requireUnchanged(@Nullable Entry read, @Nullable Entry current) {
+        if (!Objects.equals(current, read)) {
+            throw new WriteConflictException(topic, current == null ? null : current.version());
+        }
+    }
+
+    private Mono<Version> attempt(Attempt attempt, Runnable onApplied) {
+        Callable<Optional<Version>> input = () -> {
+            Optional<Version> version = Optional.ofNullable(attempt.write.get()).map(this::apply);
+            onApplied.run();
+            return version;
+        };
+        return observe(
+                operation(attempt.isRemoval),
+                applyAndAwaitJournal(input, WaitingCalls.permitsFor(attempt.bytes))
+                        .flatMap(Mono::justOrEmpty));
+    }
+
+    /**
+     * Applies one batch of a {@link BatchWriter}, and emits its size. Fails at the first write that is
+     * refused; earlier ones stay. It needs no permits of {@link WaitingCalls}, since a writer has one batch in
+     * progress at most.
+     */
+    public Mono<Integer> writeAll(List<PendingWrite> batch) {
+        return applyAndAwaitJournal(() -> applyAllOrFail(batch), 0);
+    }
+
+    private <T> Mono<T> applyAndAwaitJournal(Callable<T> input, int permits) {
+        Mono<T> applied = call(input, permits);
+        Supplier<Mono<Void>> journal = journalBarrier;
+        return journal == null
+                ? applied
+                : writesAwaitingJournal.withPermits(
+                        applied.delayUntil(result -> journal.get()), permits, loop::mayBlock);
+    }
+
+    /**
+     * Runs a call within the loop, once the topic has been read from its journal. The call fails if the topic is
+     * closed or the node accepts no more writes.
+     *
+     * @param permits see {@link Loop#callUpdate}
+     */
+    public <T> Mono<T> call(Callable<T> input, int permits) {
+        Mono<T> call = loop.callUpdate(() -> callIfWritable(input), callsAwaitingLoop, permits);
+        return opening.isIdle()
+                ? call
+                : Mono.defer(() -> opening.inTurn(
+                        Thread.currentThread(),
+                        call,
+                        turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock)));
+    }
+
+    private <T> T callIfWritable(Callable<T> input) throws Exception {
+        if (closed) {
+            throw new TopicClosedException(topic);
+        }
+        loop.checkWritable();
+        return input.call();
+    }
+
+    private Version apply(PendingWrite pending) {
+        Written written = core.write(loop.now(), topic, pending);
+        loop.perform(written.effects());
+        return written.entry().version();
+    }
+
+    /**
+     * Applies writes up to the first one that is refused, and returns their number and the refusal, if any.
+     */
+    public AllWritten applyAll(List<PendingWrite> batch) {
+        assert loop.isWithin();
+        AllWritten written = core.write(loop.now(), topic, batch);
+        loop.perform(written.effects());
+        return written;
+    }
+
+    private int applyAllOrFail(List<PendingWrite> batch) {
+        AllWritten written = applyAll(batch);
+        if (written.refusal() != null) {
+            throw written.refusal().ofEntry(batch.get(written.count()).key());
+        }
+        return written.count();
+    }
+
+    /** Runs an input that no caller waits for, unless the topic is closed. */
+    public void submitInput(LongFunction<List<Effect>> input) {
+        loop.submitInput(now -> closed ? List.of() : input.apply(now));
+    }
+
+    /** Wraps a call in a Micrometer observation, if the application has configured a registry for them. */
+    public <T> Mono<T> observe(String operation, Mono<T> call) {
+        return telemetry.observe(operation, topic, call);
+    }
+
+    /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read. */
+    public void delayCallsUntil(Mono<Void> opened) {
+        opening.hold();
+        opened.doFinally(end -> opening.release()).subscribe();
+    }
+
+    /** Fails calls from here on with a {@link TopicClosedException}, also if the topic is opened again. */
+    public void close() {
+        closed = true;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+}
