@@ -3,6 +3,7 @@ package io.fluxgossip.protocol;
 import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
@@ -14,6 +15,7 @@ import io.fluxgossip.protocol.exchange.AgreementTracker;
 import io.fluxgossip.protocol.exchange.DivergenceRepairs;
 import io.fluxgossip.protocol.exchange.ExchangeInitiator;
 import io.fluxgossip.protocol.exchange.ExchangeResponder;
+import io.fluxgossip.protocol.exchange.HolderReports;
 import io.fluxgossip.protocol.exchange.LackingWrites;
 import io.fluxgossip.protocol.exchange.PeerSyncs;
 import io.fluxgossip.protocol.exchange.PushReceiver;
@@ -31,6 +33,7 @@ import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.receipt.WriteTransfer;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.Denials;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.random.RandomGenerator;
@@ -63,6 +66,7 @@ final class CoreParts {
     final Confirmations confirmations;
     final PushTargets pushTargets;
     final PushScheduler pushScheduler;
+    final HolderReports holderReports;
     final Rounds rounds;
     final ExchangeResponder responder;
     final Receiver receiver;
@@ -86,23 +90,35 @@ final class CoreParts {
 
         // Which members hold a write
         WriteTransfer transfer = new LackingWrites(context, peers, syncs, repairs, outbox);
-        confirmations =
-                new Confirmations(context, topics, membership.roster(), nodes, links, outbox, transfer, roundTrips);
+        Denials denials = new Denials(node -> peers.contains(node) || nodes.contains(node));
+        confirmations = new Confirmations(
+                context,
+                topics,
+                membership.roster(),
+                nodes,
+                links,
+                outbox,
+                transfer,
+                roundTrips,
+                denials,
+                this::onNotOpenAt);
         agreement = new AgreementTracker(context, links);
 
         // Pushes and exchanges
         pushTargets = new PushTargets(context, links, outbox);
         pushScheduler = new PushScheduler(
                 context, topics, links, nodes, selection, outbox, pushTargets, syncs, confirmations.writes());
-        rounds = new Rounds(context, topics, selection, syncs, pushTargets);
+        holderReports = new HolderReports(peers, nodes, topics, links, denials, pushScheduler, confirmations);
+        rounds = new Rounds(context, topics, selection, syncs, pushTargets, holderReports);
         RunApplier runs = new RunApplier(context, clock, membership, pushScheduler, syncs);
-        responder = new ExchangeResponder(context, topics, links, membership, pushScheduler, rounds, repairs);
+        responder = new ExchangeResponder(
+                context, topics, links, membership, pushScheduler, rounds, repairs, holderReports);
         receiver = new Receiver(
                 topics,
                 links,
                 membership,
                 confirmations,
-                new PushReceiver(context, topics, pushScheduler, repairs, runs),
+                new PushReceiver(context, topics, pushScheduler, repairs, runs, holderReports),
                 new ExchangeInitiator(context, topics, links, membership, pushScheduler, rounds, repairs, runs),
                 repairs);
 
@@ -118,12 +134,14 @@ final class CoreParts {
         return syncs.create(link);
     }
 
+    private void onNotOpenAt(NodeId member, OpenTopic topic) {
+        holderReports.set(member, topic, /* isOpen= */ false);
+    }
+
     /** Opens a topic. Later writes get higher timestamps than the entries that the replica has from its journal. */
     OpenTopic addTopic(TopicConfig config, Replica replica) {
         clock.observe(Math.min(replica.lastTimestamp(), context.maxTimestamp()));
-        if (context.isObserver()) {
-            replica.sendOwnWritesOnly();
-        }
+        replica.setRole(context.role());
         // Only these forms show an observer the digests of the members, which it follows.
         TopicConfig used = context.isObserver()
                 ? config.withReconciliation(Reconciliation.auto()).withExchanges(Exchanges.PUSH_PULL)
@@ -137,10 +155,11 @@ final class CoreParts {
     void removeTopic(OpenTopic topic) {
         topics.remove(topic);
         agreement.setWatched(topic, false);
-        confirmations.onTopicClosed(topic.name());
+        confirmations.onTopicClosed(topic);
         links.forget(topic.name());
         syncs.onTopicClosed(topic.name());
         rounds.onTopicClosed(topic);
         pushScheduler.onTopicClosed(topic);
+        holderReports.onTopicClosed(topic);
     }
 }

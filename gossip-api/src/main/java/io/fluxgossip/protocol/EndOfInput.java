@@ -62,7 +62,7 @@ final class EndOfInput {
                 parts.syncs.forgetDeparted();
                 List<List<NodeId>> needs = new ArrayList<>(parts.pushScheduler.requiredPeers());
                 needs.add(parts.selection.neighbours());
-                parts.links.keep(needs);
+                parts.links.keep(parts.selection.nearestNeighbours(), needs);
             }
             case CONNECTIONS -> {
                 parts.links.settle();
@@ -114,6 +114,7 @@ final class EndOfInput {
 
     void onMembersChanged() {
         parts.topics.all().forEach(OpenTopic::onMembersChanged);
+        parts.holderReports.onMembersChanged();
         parts.pushScheduler.onMembersChanged();
         parts.confirmations.onMembersChanged();
     }

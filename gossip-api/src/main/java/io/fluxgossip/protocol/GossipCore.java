@@ -172,6 +172,7 @@ public final class GossipCore {
             OpenTopic topic = parts.addTopic(config, replica);
             parts.modes.onOpened(topic);
             parts.syncs.compareWithAll(topic);
+            parts.holderReports.onTopicOpened(topic);
             parts.confirmations.onTopicOpened(topic.name());
         }
         return end.finish();
@@ -287,7 +288,8 @@ public final class GossipCore {
         return end.process(now, () -> {
             if (self.isObserver()) {
                 context.becomeObserver();
-                topics.all().forEach(topic -> topic.replica().sendOwnWritesOnly());
+                topics.all().forEach(topic -> topic.replica().setRole(context.role()));
+                topics.all().forEach(parts.pushScheduler::selectStrategy);
             }
             parts.membership.join(self);
         });
@@ -382,6 +384,7 @@ public final class GossipCore {
         PeerLink link = parts.links.onOpened(peer, isOutgoing, largestEntry);
         parts.pushScheduler.onLinkReady(link);
         parts.rounds.onConnected(link);
+        parts.holderReports.onConnected(peer);
     }
 
     /** Reports that a connection has closed. If messages may have been lost, a new one compares all topics. */

@@ -46,6 +46,7 @@ final class MessageBytes implements Message.Cases<Integer> {
     public Integer answer(Message.Answer answer) {
         return answer.responses().stream().mapToInt(WireSize::response).sum()
                 + Long.BYTES * answer.parts().size()
+                + ITEM * answer.notOpen().size()
                 + ofMemberUpdates(answer.memberUpdates());
     }
 

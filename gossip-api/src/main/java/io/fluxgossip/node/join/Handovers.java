@@ -68,7 +68,7 @@ public final class Handovers {
         if (progress.status() != WaitStatus.MET) {
             return String.join(", ", progress.notes());
         }
-        progress.notes()
+        progress.lastCopies()
                 .forEach(topic -> LOG.warn(
                         "{} takes the last copy of topic '{}' out of the cluster: no other member has it open",
                         loop.id().name(),

@@ -6,6 +6,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.protocol.context.RecentMap;
+import io.fluxgossip.protocol.context.SetMultimap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -304,7 +305,7 @@ public final class ViewEngine {
         private final Set<Stage<?>> dependents = new LinkedHashSet<>(2);
 
         /** The stages that read one row of this result, by its key. */
-        private final Map<Object, Set<Stage<?>>> selections = new HashMap<>(2);
+        private final SetMultimap<Object, Stage<?>> selections = new SetMultimap<>();
 
         /** Number of subscribers and of stages that use this one. */
         private int referenceCount;
@@ -369,7 +370,7 @@ public final class ViewEngine {
                 due.addAll(dependents);
                 if (before == null) {
                     loggedFailures.remove(identity);
-                    selections.values().forEach(due::addAll);
+                    selections.values().forEach(due::add);
                 } else if (!selections.isEmpty()) {
                     selectChanged((Rows<?, ?>) before, (Rows<?, ?>) newest);
                 }
@@ -378,8 +379,7 @@ public final class ViewEngine {
 
         @SuppressWarnings("unchecked") // both are results of this stage
         private <K, V> void selectChanged(Rows<?, ?> before, Rows<K, V> after) {
-            after.forEachChangeSince(
-                    (Rows<K, V>) before, (key, old, value) -> due.addAll(selections.getOrDefault(key, Set.of())));
+            after.forEachChangeSince((Rows<K, V>) before, (key, old, value) -> due.addAll(selections.get(key)));
         }
 
         /** Ends the stage and all that depend on it. A later subscriber starts afresh. */
@@ -389,7 +389,7 @@ public final class ViewEngine {
             stages.remove(identity, this);
             subscribers.forEach(subscriber -> subscriber.onEnded(cause));
             due.addAll(dependents);
-            selections.values().forEach(due::addAll);
+            selections.values().forEach(due::add);
         }
 
         /**
@@ -494,9 +494,7 @@ public final class ViewEngine {
             super(query, List.of(input));
             this.query = query;
             this.input = input;
-            input.selections
-                    .computeIfAbsent(query.key(), absent -> new LinkedHashSet<>(2))
-                    .add(this);
+            input.selections.add(query.key(), this);
         }
 
         @Override
@@ -510,8 +508,7 @@ public final class ViewEngine {
 
         @Override
         void close() {
-            input.selections.computeIfPresent(
-                    query.key(), (key, others) -> others.remove(this) && others.isEmpty() ? null : others);
+            input.selections.remove(query.key(), this);
         }
     }
 

@@ -26,4 +26,7 @@ public interface PullRequests {
 
     /** Requests overdue writes of an origin from the first peer that has announced them and is still available. */
     void requestFromAnnouncer(OpenTopic topic, NodeId origin, MissingUpdates.AwaitedWrites wait);
+
+    /** Compares a topic with a peer, as soon as that is connected and idle. */
+    void compareSoon(NodeId peer, OpenTopic topic);
 }

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
@@ -14,13 +15,13 @@ import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.receipt.ReceiptRequester;
+import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Decides when and to which peers changes are pushed in sync mode, and sends all messages that have no answer.
@@ -83,10 +84,9 @@ public final class PushScheduler {
     /** Creates the strategy for the current dissemination of a topic, and replaces the previous one. */
     public void selectStrategy(OpenTopic topic) {
         topic.missingUpdates().resetMinWait();
-        strategies.put(
-                topic.name(),
-                topic.dissemination()
-                        .read(new Strategies(context, topic.recipients(), links, nodes, topic, targets, pulls)));
+        Strategy ofMembers = topic.dissemination()
+                .read(new Strategies(context, topic.recipients(), links, nodes, topic, targets, pulls));
+        strategies.put(topic.name(), context.isObserver() ? new ObserverMail(ofMembers) : ofMembers);
     }
 
     /** Returns the distinct lists of peers to which topics need connections, without the built-in topic. */
@@ -95,9 +95,12 @@ public final class PushScheduler {
     }
 
     private List<NodeId> requiredPeersOf(OpenTopic topic) {
-        return topic.mode().pushes()
-                ? strategyOf(topic).requiredPeers()
-                : selection.neighboursAmong(topic.recipients());
+        Holders holders = topic.holders();
+        if (!topic.mode().pushes()) {
+            return selection.isLarge() ? holders.partners() : List.of();
+        }
+        List<NodeId> required = strategyOf(topic).requiredPeers();
+        return holders.areFew() ? required.stream().filter(holders::holds).toList() : required;
     }
 
     /** Has the connections that a topic needs computed again, after its mode or its recipients have changed. */
@@ -120,7 +123,7 @@ public final class PushScheduler {
 
     /** Handles pushed segments that contained nothing new for this node. */
     public void onDuplicates(PeerLink from, OpenTopic topic, List<Run> duplicates, boolean hasHopCount) {
-        if (topic.mode().pushes() && !duplicates.isEmpty() && !context.isObserver()) {
+        if (topic.mode().pushes() && !duplicates.isEmpty()) {
             strategyOf(topic).onDuplicates(from, duplicates, hasHopCount);
         }
     }
@@ -131,18 +134,23 @@ public final class PushScheduler {
     }
 
     /**
-     * Records that a peer has opened or closed a topic; only peers that have it open are pushed to. After a close,
-     * other peers may take its place in the strategy. They may lack updates that only the closing peer received, so
-     * this node compares the topic with them.
+     * Chooses the peers of a topic again. Those that take the place of a lost recipient may lack the updates that were
+     * meant for it, so this node compares the topic with them.
+     *
+     * @param isExpected whether the node was not counted on anyway, as most of those are that a survey asks
      */
-    public void setOpenAtPeer(NodeId peer, OpenTopic topic, boolean isOpen) {
-        if (topic.setOpenAtPeer(peer, isOpen)) {
-            Set<NodeId> requiredBefore = Set.copyOf(strategyOf(topic).requiredPeers());
-            strategyOf(topic).onMembersChanged();
-            invalidateRequiredPeers(topic);
-            strategyOf(topic).requiredPeers().stream()
-                    .filter(required -> !requiredBefore.contains(required) && !isOpen)
-                    .forEach(required -> pulls.tryRequest(required, topic.compareRequestForDigest()));
+    public void onHoldersChanged(OpenTopic topic, boolean isLoss, boolean isExpected) {
+        strategyOf(topic).onMembersChanged();
+        if (isLoss && isExpected && topic.holders().unknownCount() > Dissemination.Auto.SMALL) {
+            return;
+        }
+        invalidateRequiredPeers(topic);
+        if (isLoss && !topic.isBuiltIn()) {
+            for (NodeId peer : requiredPeersOf(topic)) {
+                if (!requiredPeers.of(topic).contains(peer)) {
+                    pulls.compareSoon(peer, topic);
+                }
+            }
         }
     }
 
@@ -161,31 +169,24 @@ public final class PushScheduler {
         trailing.announceDue(topic);
     }
 
-    /** Forgets a topic that was closed, and notifies the connected peers that may read it. */
+    /** Forgets a topic that was closed. */
     public void onTopicClosed(OpenTopic topic) {
         strategies.remove(topic.name());
         requiredPeers.forget(topic);
         trailing.forget(topic);
         targets.onTopicClosed(topic);
-        for (PeerLink link : links.up()) {
-            if (topic.mayRead(link.peer())) {
-                sendUrgent(link.peer(), new Message.Prune(topic.name(), /* closed= */ true));
-            }
-        }
     }
 
     // Changes to push
 
     /**
-     * Schedules the pushes of local writes, in sync mode. An observer pushes to all holders at once in any mode.
+     * Schedules the pushes of local writes, if the mode has pushes.
      *
      * @param oldWatermark the watermark of this node's history before the writes
      * @param changes the number of writes
      */
     public void onLocalWrite(OpenTopic topic, long oldWatermark, int changes) {
-        if (context.isObserver()) {
-            topic.recipients().all().forEach(member -> targets.resend(member, topic, topic.writer(), oldWatermark));
-        } else if (topic.mode().pushes()) {
+        if (strategyOf(topic).pushesIn(topic.mode())) {
             strategyOf(topic).onLocalWrite(oldWatermark, changes);
             trailing.recordPush(topic, topic.writer(), null);
             pushToObservers(topic, topic.writer(), oldWatermark, changes);
@@ -204,7 +205,7 @@ public final class PushScheduler {
 
     /** Connected observers are pushed the writes of this node, and those that it feeds also the others. */
     private void pushToObservers(OpenTopic topic, NodeId origin, long oldWatermark, int changes) {
-        List<NodeId> observers = topic.observers();
+        List<NodeId> observers = topic.holders().observers();
         for (int i = 0; i < observers.size(); i++) {
             PeerLink link = links.up(observers.get(i));
             boolean isDue = link != null
@@ -228,7 +229,7 @@ public final class PushScheduler {
         if (from != null) {
             from.pushes().raise(topic.name(), origin, source.peerWatermark(), watermark);
         }
-        if (watermark > oldWatermark && topic.mode().pushes() && !context.isObserver()) {
+        if (watermark > oldWatermark && topic.mode().pushes()) {
             pushToObservers(topic, origin, oldWatermark, changes);
             Strategy strategy = strategyOf(topic);
             strategy.onSegmentReceived(origin, oldWatermark, changes, source);
@@ -251,7 +252,7 @@ public final class PushScheduler {
                                 origin,
                                 peerWatermark,
                                 topic.replica().watermark(origin)));
-        if (topic.mode().pushes() && !topic.observers().contains(from.peer()) && !context.isObserver()) {
+        if (topic.mode().pushes() && !topic.holders().observers().contains(from.peer())) {
             strategyOf(topic).onAnnouncement(from, held, announce.hops());
         } else {
             pulls.pullMissing(from.peer(), topic, held);
@@ -274,7 +275,7 @@ public final class PushScheduler {
         queue.sendCursors(topic.name()); // creates an empty set of cursors if the topic has none
         lacking.watermarks().forEach((origin, peerWatermark) -> {
             boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark
-                    && (!context.isObserver() || origin.life().equals(context.self()));
+                    && context.role().sends(context.self(), origin);
             if (isPeerBehind && queue.isWorthSending(topic.name(), origin, peerWatermark)) {
                 queue.lower(topic.name(), origin, peerWatermark);
             }

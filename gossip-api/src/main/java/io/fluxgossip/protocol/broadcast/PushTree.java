@@ -320,7 +320,7 @@ final class PushTree extends Strategy {
         }
         if (membersOnRings.isEmpty()) {
             // Members without rings count observers as vertices of their random graph.
-            Stream<NodeId> observers = degree > 0 ? topic.observers().stream() : Stream.empty();
+            Stream<NodeId> observers = degree > 0 ? topic.holders().observers().stream() : Stream.empty();
             return computeNeighbours(
                     tree.overlay(),
                     Stream.concat(peers.all().stream(), observers).sorted().toList());

@@ -29,6 +29,11 @@ final class RequiredPeers {
         invalidated.add(topic);
     }
 
+    /** Returns the list that was last computed for a topic. */
+    List<NodeId> of(OpenTopic topic) {
+        return byTopic.getOrDefault(topic.name(), List.of());
+    }
+
     /** Removes a topic that was closed. */
     void forget(OpenTopic topic) {
         invalidated.remove(topic);

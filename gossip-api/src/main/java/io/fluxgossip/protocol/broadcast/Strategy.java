@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -47,6 +48,11 @@ abstract class Strategy {
         this.topic = topic;
         this.targets = targets;
         this.pulls = pulls;
+    }
+
+    /** Returns whether local writes are pushed in a mode. */
+    boolean pushesIn(Mode mode) {
+        return mode.pushes();
     }
 
     /**

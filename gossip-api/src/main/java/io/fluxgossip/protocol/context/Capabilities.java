@@ -14,10 +14,11 @@ public record Capabilities(long bits) {
     public static final long COLLECTS = 1 << 2;
     public static final long DELETES_REPLACED_CELLS = 1 << 3;
     public static final long USES_RINGS = 1 << 4;
+    public static final long REPORTS_TOPICS = 1 << 5;
 
     /** The capabilities of this version. */
     public static final Capabilities OWN =
-            new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS);
+            new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS | REPORTS_TOPICS);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -42,5 +43,10 @@ public record Capabilities(long bits) {
     /** Whether the member draws the random graph of a push tree from hash rings, once all members can. */
     public boolean usesRings() {
         return (bits & USES_RINGS) != 0;
+    }
+
+    /** Whether the member names in its answers the topics that it has not opened, and takes that back when it does. */
+    public boolean reportsTopics() {
+        return (bits & REPORTS_TOPICS) != 0;
     }
 }

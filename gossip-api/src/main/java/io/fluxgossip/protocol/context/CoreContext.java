@@ -27,7 +27,7 @@ public final class CoreContext {
 
     private final SmallList<Effect> effects = new SmallList<>();
 
-    private boolean isObserver;
+    private Role role = Role.MEMBER;
 
     public CoreContext(NodeConfig config, RandomGenerator random) {
         this.config = config;
@@ -149,10 +149,14 @@ public final class CoreContext {
 
     /** Whether this node is an observer, which sends only its own writes, and follows what the members hold. */
     public boolean isObserver() {
-        return isObserver;
+        return role == Role.OBSERVER;
     }
 
     public void becomeObserver() {
-        isObserver = true;
+        role = Role.OBSERVER;
+    }
+
+    public Role role() {
+        return role;
     }
 }

@@ -206,8 +206,15 @@ public sealed interface Effect {
      *
      * @param receipts the latest receipt of each member that counts
      * @param notes details of the status, as texts for people
+     * @param lastCopies at the end of a handover, the topics that no other member has open
      */
-    record Progress(long call, WaitStatus status, boolean isLate, Map<NodeId, Receipt> receipts, List<String> notes)
+    record Progress(
+            long call,
+            WaitStatus status,
+            boolean isLate,
+            Map<NodeId, Receipt> receipts,
+            List<String> notes,
+            List<String> lastCopies)
             implements Report {
         @Override
         public void passTo(Listener listener) {

@@ -272,6 +272,22 @@ public final class KeptEvents {
         }
     }
 
+    /**
+     * Removes all events of an origin, so that an observer fetches again what the members hold of it. A part would not
+     * do, since another event would be the newest, whose tombstone may be gone. No subscriber receives an event twice.
+     */
+    public List<Update> discardHistory(NodeId origin) {
+        for (Sender sender : List.copyOf(senders.all())) {
+            Entry newest = sender.newest();
+            if (newest != null && newest.origin().equals(origin)) {
+                senders.giveUpBefore(newest);
+                sender.setNewest(null);
+                senders.onPurged(sender, /* mayReturn= */ true);
+            }
+        }
+        return replica.rewind(origin, 0);
+    }
+
     /** Returns the total size of the keys and values that these updates have stored. */
     public static long payloadBytesOf(List<Update> updates) {
         return updates.stream()

@@ -126,7 +126,7 @@ public final class Sender {
         return newest;
     }
 
-    void setNewest(Entry entry) {
+    void setNewest(@Nullable Entry entry) {
         newest = entry;
     }
 

@@ -62,7 +62,7 @@ public final class DivergenceRepairs {
         checkPending(sync, topic, check);
         boolean isComparable = stateSum != 0
                 && !topic.replica().hasUntrackedRefusals()
-                && !topic.observers().contains(sync.peer());
+                && !topic.holders().observers().contains(sync.peer());
         check.setPending(isComparable ? new PeerState(digest, stateSum) : null);
         checkPending(sync, topic, check);
     }

@@ -87,7 +87,7 @@ public final class ExchangeInitiator {
         List<DigestRequest> requests = sync.requests();
         Set<String> dueTopics = sync.onAnswer();
         mergeMembers(peer, answer);
-        List<DigestRequest> followUps = rounds.onAnswer(sync, answer);
+        List<DigestRequest> followUps = rounds.onAnswer(sync, requests, answer);
         if (!answer.responses().isEmpty()) {
             followUps = new ArrayList<>(followUps);
             followUps.addAll(new Responses(peer, sync, requests, dueTopics).process(answer.responses()));
@@ -129,10 +129,7 @@ public final class ExchangeInitiator {
             SmallSet processed = new SmallSet();
             for (DigestResponse response : responses) {
                 if (processed.add(response.topic())) {
-                    OpenTopic observed = context.isObserver() ? topics.find(response.topic()) : null;
-                    if (observed != null) {
-                        pushScheduler.setOpenAtPeer(peer, observed, true);
-                    }
+
                     followUps.addAll(response.read(this));
                 }
             }
@@ -321,14 +318,11 @@ public final class ExchangeInitiator {
         }
 
         private void follow(Digest theirs) {
-            if (!topic.replica().holdsEvents()) {
-                List<NodeId> holders = topic.recipients().all().stream()
-                        .filter(links::isConnected)
-                        .toList();
-                topic.following()
-                        .onDigest(sync.peer(), theirs, holders)
-                        .forEach(member -> PeerSync.of(links.to(member)).wantDigest(topic.name()));
-            }
+            List<NodeId> holders =
+                    topic.recipients().all().stream().filter(links::isConnected).toList();
+            topic.following()
+                    .onDigest(sync.peer(), theirs, holders)
+                    .forEach(member -> PeerSync.of(links.to(member)).wantDigest(topic.name()));
         }
 
         private boolean isLargeAndUnknown(PeerDigest digest, Digest theirs) {

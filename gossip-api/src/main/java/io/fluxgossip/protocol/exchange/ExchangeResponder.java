@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.PhysicalClock;
+import io.fluxgossip.protocol.context.SmallList;
 import io.fluxgossip.protocol.context.SmallSet;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
@@ -50,6 +51,7 @@ public final class ExchangeResponder {
     private final PushScheduler pushScheduler;
     private final Rounds rounds;
     private final DivergenceRepairs repairs;
+    private final HolderReports holders;
 
     public ExchangeResponder(
             CoreContext context,
@@ -58,7 +60,9 @@ public final class ExchangeResponder {
             Membership membership,
             PushScheduler pushScheduler,
             Rounds rounds,
-            DivergenceRepairs repairs) {
+            DivergenceRepairs repairs,
+            HolderReports holders) {
+        this.holders = holders;
         this.context = context;
         this.topics = topics;
         this.links = links;
@@ -85,10 +89,15 @@ public final class ExchangeResponder {
                 Math.max(1, maxBytes / Math.max(1, exchange.requests().size()));
         ResponseList responses = new ResponseList(maxBytes);
         SmallSet answered = new SmallSet();
+        SmallList<String> notOpen = new SmallList<>();
         int equalTopics = 0;
         for (DigestRequest request : exchange.requests()) {
-            OpenTopic topic = answered.add(request.topic()) ? findOrReportClosed(peer, request.topic()) : null;
+            if (!answered.add(request.topic())) {
+                continue;
+            }
+            OpenTopic topic = topics.findForPeer(peer, request.topic());
             if (topic == null) {
+                notOpen.add(request.topic());
                 continue;
             }
             Budget budget = new Budget(bytesPerTopic, largestEntry(link));
@@ -97,10 +106,7 @@ public final class ExchangeResponder {
             if (link != null && request instanceof DigestRequest.Graft) {
                 pushScheduler.onGraft(peer, topic);
             }
-            pushScheduler.setOpenAtPeer(peer, topic, true);
-            if (link != null) {
-                PeerSync.of(link).setOpenAtPeer(topic.name(), true);
-            }
+            holders.set(peer, topic, /* isOpen= */ true);
             boolean isEqual = response.isEmpty() || response.get() instanceof DigestResponse.Equal;
             if (request.isOfAll() && isEqual) {
                 equalTopics++;
@@ -111,23 +117,20 @@ public final class ExchangeResponder {
         }
         Summary summary = exchange.summary();
         boolean hasSummary = !summary.equals(Summary.NONE);
-        Set<String> closed = link == null ? Set.of() : PeerSync.of(link).closedAtPeer();
+        Set<String> closed = hasSummary ? holders.lackedBy(peer) : Set.of();
         boolean summaryDiffers = hasSummary && !summary.equals(rounds.summary(summary.intervalMillis(), closed));
         if (hasSummary && !summaryDiffers) {
             addAgreement(summary, peer, closed, responses, answered);
         }
         List<Long> parts = summaryDiffers ? rounds.summaryParts(summary.intervalMillis(), closed) : List.of();
         return new Message.Answer(
-                responses.drain(), summaryDiffers, parts, membership.updatesFor(peer), clockIfDue(link));
-    }
-
-    /** Returns an open topic. If it is not open, returns null and notifies the peer, which then stops sending it. */
-    private @Nullable OpenTopic findOrReportClosed(NodeId peer, String name) {
-        OpenTopic topic = topics.findForPeer(peer, name);
-        if (topic == null) {
-            pushScheduler.sendUrgent(peer, new Message.Prune(name, true));
-        }
-        return topic;
+                responses.drain(),
+                summaryDiffers,
+                parts,
+                membership.updatesFor(peer),
+                clockIfDue(link),
+                null,
+                holders.denyInAnswer(peer, notOpen.drain()));
     }
 
     /** Returns this node's own clock if it is time to send it, and 0 otherwise. An observer has no say in the time. */
@@ -253,8 +256,7 @@ public final class ExchangeResponder {
             }
             Digest ahead = replica.originsAhead(full.digest());
             Digest behind = replica.originsBehind(full.digest())
-                    .where((origin, own) ->
-                            !membership.isObserver(peer) || origin.life().equals(peer));
+                    .where((origin, own) -> membership.roleOf(peer).sends(peer, origin));
             boolean areDigestsEqual = ahead.isEmpty() && behind.isEmpty();
             if (areDigestsEqual && replica.fingerprint().state() != full.state()) {
                 return diverged();

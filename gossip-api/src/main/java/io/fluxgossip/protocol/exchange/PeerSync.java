@@ -21,6 +21,7 @@ import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.sketch.IncomingDigestSketch;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,20 +97,20 @@ public final class PeerSync implements Conversation {
     private boolean isProbeWaiting;
 
     /** Null as long as the connection has carried only pushes and regular rounds between equal nodes. */
-    private @Nullable CatchUp catchUp;
+    private @Nullable Repairs repairs;
 
     /** The state of requests outside regular rounds. Created on demand, since most connections never need it. */
-    private final class CatchUp {
+    private final class Repairs {
         final DueTopics dueTopics = new DueTopics();
         final Gaps gaps = new Gaps(topics::knownUpTo);
         final IncomingStreams streams = new IncomingStreams();
         final DigestMemory digests = new DigestMemory();
-        final Set<String> closedAtPeer = new SparseSet<>();
+        final Set<String> visiting = new SparseSet<>();
         final Set<String> wantedDigests = new SparseSet<>();
         final Alarm retry = new Alarm(context, Timer.of(Timer.Kind.RETRY, link.peer(), link.number()));
         final DivergenceChecks divergences;
 
-        CatchUp(DivergenceChecks divergences) {
+        Repairs(DivergenceChecks divergences) {
             this.divergences = divergences;
         }
     }
@@ -133,7 +134,7 @@ public final class PeerSync implements Conversation {
         this.roundTrips = roundTrips;
         DivergenceChecks ofLastConnection = divergedPeers.take(link.peer());
         if (ofLastConnection != null) {
-            catchUp = new CatchUp(ofLastConnection);
+            repairs = new Repairs(ofLastConnection);
         }
     }
 
@@ -169,14 +170,15 @@ public final class PeerSync implements Conversation {
      *   <li>single writes that repair a divergence;
      *   <li>gaps that pushes or announcements of this peer have shown;
      *   <li>digests for which a call waits;
-     *   <li>topics that are due, for example because they were just opened.
+     *   <li>topics that are due, for example because they were just opened;
+     *   <li>topics that visit this peer.
      * </ol>
      *
      * @param mayRepair false to leave repairs until the peer's next message
      */
     void sendNextRequest(List<DigestRequest> followUps, boolean mayRepair) {
         tryRequest(followUps);
-        if (catchUp == null) {
+        if (repairs == null) {
             return;
         }
         if (mayRepair) {
@@ -185,6 +187,7 @@ public final class PeerSync implements Conversation {
         requestGaps();
         requestDigests();
         requestDueTopics();
+        requestVisits();
     }
 
     /** Sends the next request for gaps or due topics, after this node has added some. */
@@ -211,12 +214,12 @@ public final class PeerSync implements Conversation {
 
     /** Asks for the peer's digest of a topic at the end of this input, together with other topics. */
     void wantDigest(String topic) {
-        catchUp().wantedDigests.add(topic);
+        repairs().wantedDigests.add(topic);
         context.defer(FollowUp.FETCHES);
     }
 
     private void requestDigests() {
-        Set<String> wanted = catchUp().wantedDigests;
+        Set<String> wanted = repairs().wantedDigests;
         if (phase == Phase.IDLE && !wanted.isEmpty()) {
             List<DigestRequest> all = wanted.stream()
                     .map(topic -> topics.get(topic).compareRequestForDigest())
@@ -242,6 +245,24 @@ public final class PeerSync implements Conversation {
         }
     }
 
+    /** Compares topics as a regular round does, as soon as the peer is connected and idle. */
+    void visit(Collection<OpenTopic> visitors) {
+        visitors.forEach(topic -> repairs().visiting.add(topic.name()));
+        sendNextRequest();
+    }
+
+    private void requestVisits() {
+        Set<String> visiting = repairs().visiting;
+        if (phase == Phase.IDLE && !visiting.isEmpty()) {
+            send(
+                    visiting.stream()
+                            .map(topic -> topics.get(topic).compareRequest())
+                            .toList(),
+                    Summary.NONE);
+            visiting.clear();
+        }
+    }
+
     // Sending
 
     /** Starts an exchange if the phase is {@code IDLE} and the list is not empty; returns whether it did. */
@@ -255,6 +276,7 @@ public final class PeerSync implements Conversation {
 
     /** Starts an exchange in phase {@code IDLE}. The topics of requests that do not fit into one message become due. */
     void send(List<DigestRequest> wanted, Summary summary) {
+        assert phase == Phase.IDLE : "an exchange with " + peer() + " begins in phase " + phase;
         requests = List.copyOf(fitting(wanted, context.config().deltaBytes()));
         for (DigestRequest left : wanted.subList(requests.size(), wanted.size())) {
             dueTopics().add(left.topic());
@@ -346,7 +368,7 @@ public final class PeerSync implements Conversation {
             }
         }
         requests = List.of();
-        if (catchUp == null) {
+        if (repairs == null) {
             return Set.of();
         }
         gaps().onAnswered();
@@ -365,7 +387,7 @@ public final class PeerSync implements Conversation {
                 }
             }
         }
-        if (catchUp != null && streams().hasSketches()) {
+        if (repairs != null && streams().hasSketches()) {
             streams().deferUntilSketchesEnd(followUps);
             return List.of();
         }
@@ -517,7 +539,7 @@ public final class PeerSync implements Conversation {
     // Retries
 
     private void armRetry() {
-        catchUp().retry.arm(roundTrips.timeoutMillis());
+        repairs().retry.arm(roundTrips.timeoutMillis());
     }
 
     /**
@@ -529,7 +551,7 @@ public final class PeerSync implements Conversation {
         if (linkNumber != link.number()) {
             return;
         }
-        catchUp().retry.onFired();
+        repairs().retry.onFired();
         dueTopics().resumePostponed();
         PeerSync gapSource = isAwaitingAnswer() ? randomIdlePeer().orElse(this) : this;
         gaps().check(gapSource.gaps());
@@ -560,9 +582,10 @@ public final class PeerSync implements Conversation {
         if (isAwaitingAnswer() || isProbeWaiting || !waitingRounds.isEmpty()) {
             return false;
         }
-        return catchUp == null
+        return repairs == null
                 || (dueTopics().due().isEmpty()
-                        && catchUp.wantedDigests.isEmpty()
+                        && repairs.wantedDigests.isEmpty()
+                        && repairs.visiting.isEmpty()
                         && !gaps().hasUnrequested()
                         && !streams().hasStateStreams()
                         && !divergences().isRepairing());
@@ -573,10 +596,10 @@ public final class PeerSync implements Conversation {
         requests = requests.stream()
                 .filter(request -> !request.topic().equals(topic))
                 .toList();
-        if (catchUp != null) {
+        if (repairs != null) {
             dueTopics().forget(topic);
-            catchUp.closedAtPeer.remove(topic);
-            catchUp.wantedDigests.remove(topic);
+            repairs.visiting.remove(topic);
+            repairs.wantedDigests.remove(topic);
             streams().forget(topic);
             digests().forget(topic);
             divergences().forget(topic);
@@ -586,7 +609,7 @@ public final class PeerSync implements Conversation {
 
     @Override
     public void close() {
-        if (catchUp != null) {
+        if (repairs != null) {
             divergedPeers.keep(peer(), divergences());
         }
     }
@@ -598,40 +621,24 @@ public final class PeerSync implements Conversation {
     }
 
     DueTopics dueTopics() {
-        return catchUp().dueTopics;
+        return repairs().dueTopics;
     }
 
     /** Whether the peer is believed to download many entries of a topic, from this node or another. */
     boolean isFetching(String topic) {
-        return catchUp != null && dueTopics().isLeftToPeer(topic);
+        return repairs != null && dueTopics().isLeftToPeer(topic);
     }
 
     Gaps gaps() {
-        return catchUp().gaps;
+        return repairs().gaps;
     }
 
     IncomingStreams streams() {
-        return catchUp().streams;
+        return repairs().streams;
     }
 
     DigestMemory digests() {
-        return catchUp().digests;
-    }
-
-    /**
-     * Returns the topics that the peer has reported as not open, on this connection. A node compares a topic with all
-     * connected peers when it opens it, so these reports hold until then, unlike those of earlier connections.
-     */
-    Set<String> closedAtPeer() {
-        return catchUp == null ? Set.of() : catchUp.closedAtPeer;
-    }
-
-    void setOpenAtPeer(String topic, boolean isOpen) {
-        if (!isOpen) {
-            catchUp().closedAtPeer.add(topic);
-        } else if (catchUp != null) {
-            catchUp.closedAtPeer.remove(topic);
-        }
+        return repairs().digests;
     }
 
     /** Compares a topic at once, and again later if a report that it is closed may overtake that. */
@@ -645,18 +652,18 @@ public final class PeerSync implements Conversation {
     }
 
     DivergenceChecks divergences() {
-        return catchUp().divergences;
+        return repairs().divergences;
     }
 
     /** Returns null if the peer's state of this topic has never been checked. Allocates nothing, for each push. */
     DivergenceChecks.@Nullable Check findDivergenceCheck(String topic) {
-        return catchUp == null ? null : divergences().find(topic);
+        return repairs == null ? null : divergences().find(topic);
     }
 
-    private CatchUp catchUp() {
-        if (catchUp == null) {
-            catchUp = new CatchUp(new DivergenceChecks());
+    private Repairs repairs() {
+        if (repairs == null) {
+            repairs = new Repairs(new DivergenceChecks());
         }
-        return catchUp;
+        return repairs;
     }
 }

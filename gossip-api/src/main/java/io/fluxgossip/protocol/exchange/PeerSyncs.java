@@ -66,6 +66,11 @@ public final class PeerSyncs implements PullRequests {
     }
 
     @Override
+    public void compareSoon(NodeId peer, OpenTopic topic) {
+        with(peer).wantDigest(topic.name());
+    }
+
+    @Override
     public void pullMissing(NodeId peer, OpenTopic topic, Digest held) {
         held.watermarks().forEach((origin, watermark) -> {
             if (watermark > topic.replica().knownUpTo(origin)) {
@@ -76,7 +81,7 @@ public final class PeerSyncs implements PullRequests {
 
     @Override
     public void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo) {
-        boolean isSource = !membership.isObserver(peer) || origin.life().equals(peer);
+        boolean isSource = membership.roleOf(peer).sends(peer, origin);
         if (context.config().pulls() && isConnectedOrMember(peer) && isSource) {
             with(peer).gaps().add(topic.name(), origin, upTo);
         }

@@ -25,13 +25,16 @@ public final class PushReceiver {
     private final PushScheduler pushScheduler;
     private final DivergenceRepairs repairs;
     private final RunApplier runs;
+    private final HolderReports holders;
 
     public PushReceiver(
             CoreContext context,
             Topics topics,
             PushScheduler pushScheduler,
             DivergenceRepairs repairs,
-            RunApplier runs) {
+            RunApplier runs,
+            HolderReports holders) {
+        this.holders = holders;
         this.context = context;
         this.topics = topics;
         this.pushScheduler = pushScheduler;
@@ -43,9 +46,10 @@ public final class PushReceiver {
         context.count(Counter.PUSHES_RECEIVED, 1);
         OpenTopic topic = topics.findForPeer(peer, push.topic());
         if (topic == null) {
-            pushScheduler.sendUrgent(peer, new Message.Prune(push.topic(), true));
+            holders.deny(peer, push.topic());
             return;
         }
+        holders.doubtIfLacking(peer, topic);
         List<Run> duplicates =
                 runs.apply(topic, push.delta(), Coverage.HOLDS_ALL_BEFORE, push.hops(), peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
@@ -69,8 +73,9 @@ public final class PushReceiver {
     void onAnnounce(NodeId peer, @Nullable PeerSync sync, Message.Announce announce) {
         OpenTopic topic = topics.findForPeer(peer, announce.topic());
         if (topic == null) {
-            pushScheduler.sendUrgent(peer, new Message.Prune(announce.topic(), true));
+            holders.deny(peer, announce.topic());
         } else if (sync != null) {
+            holders.doubtIfLacking(peer, topic);
             pushScheduler.onAnnouncement(topic, announce, sync.link());
         }
     }
@@ -78,10 +83,7 @@ public final class PushReceiver {
     void onPrune(NodeId peer, @Nullable PeerSync sync, Message.Prune prune) {
         OpenTopic topic = topics.findForPeer(peer, prune.topic());
         if (topic != null && prune.closed()) {
-            pushScheduler.setOpenAtPeer(peer, topic, false);
-            if (sync != null) {
-                sync.setOpenAtPeer(topic.name(), false);
-            }
+            holders.set(peer, topic, /* isOpen= */ false);
         } else if (topic != null && sync != null) {
             pushScheduler.onPrune(peer, topic);
         }

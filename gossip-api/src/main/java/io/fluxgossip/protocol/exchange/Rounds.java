@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.broadcast.PushTargets;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
+import io.fluxgossip.protocol.context.SetMultimap;
 import io.fluxgossip.protocol.context.SmallList;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.PeerLink;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the regular exchanges (anti-entropy). All topics with the same interval share a <i>round</i>: once in that
@@ -27,7 +29,7 @@ import java.util.TreeSet;
  *
  * <p>The exchange has a request for each topic, or one hash over several topics, the <i>summary</i>. If the peer's
  * summary differs, a second exchange has a request for each topic that may differ. The built-in topic of modes belongs
- * to every round.
+ * to every round. {@link HolderVisits} adds exchanges for the topics that the peer lacks.
  */
 public final class Rounds {
 
@@ -36,6 +38,8 @@ public final class Rounds {
     private final PeerSelection selection;
     private final PeerSyncs syncs;
     private final PushTargets pushTargets;
+    private final HolderReports holders;
+    private final HolderVisits visits;
     private final TopicsByInterval byInterval = new TopicsByInterval();
 
     /** The intervals whose timer is running. */
@@ -48,7 +52,14 @@ public final class Rounds {
     private int filterBytesLeft = VersionFilter.MAX_BYTES;
 
     public Rounds(
-            CoreContext context, Topics topics, PeerSelection selection, PeerSyncs syncs, PushTargets pushTargets) {
+            CoreContext context,
+            Topics topics,
+            PeerSelection selection,
+            PeerSyncs syncs,
+            PushTargets pushTargets,
+            HolderReports holders) {
+        this.holders = holders;
+        this.visits = new HolderVisits(context);
         this.context = context;
         this.topics = topics;
         this.selection = selection;
@@ -68,6 +79,7 @@ public final class Rounds {
 
     public void onTopicClosed(OpenTopic topic) {
         byInterval.remove(topic);
+        visits.forget(topic);
     }
 
     /** Starts a round. It is skipped if there is no peer, or an exchange with the selected one is in progress. */
@@ -85,6 +97,19 @@ public final class Rounds {
             sync.deferRound(intervalMillis);
         } else {
             sendRound(sync, intervalMillis);
+        }
+        if (!holders.partialTopics().isEmpty()) {
+            visitHolders(intervalMillis, peer);
+        }
+    }
+
+    private void visitHolders(long intervalMillis, @Nullable NodeId regularPeer) {
+        List<OpenTopic> partial = holders.partialTopics().stream()
+                .filter(topic -> topic.intervalMillis() == intervalMillis && !topic.isBuiltIn())
+                .toList();
+        SetMultimap<NodeId, OpenTopic> plan = visits.plan(partial, regularPeer);
+        for (NodeId holder : plan.keys()) {
+            syncs.with(holder).visit(plan.get(holder));
         }
     }
 
@@ -112,7 +137,7 @@ public final class Rounds {
         if (isSummaryUseful(group) && (group.isSplitIntoParts() || backoff.nextRoundMaySummarize())) {
             backoff.beginSummaryRound(intervalMillis);
             addIfOpenAtPeer(sync, group.unsummarized());
-            sync.send(takeRequests(), summary(intervalMillis, sync.closedAtPeer()));
+            sync.send(takeRequests(), summary(intervalMillis, holders.lackedBy(sync.peer())));
         } else {
             backoff.beginPerTopicRound();
             addBuiltIn(sync);
@@ -124,7 +149,9 @@ public final class Rounds {
     /**
      * Returns a request for each summarized topic that may differ, if the answer belongs to a summary that differed.
      */
-    List<DigestRequest> onAnswer(PeerSync sync, Message.Answer answer) {
+    List<DigestRequest> onAnswer(PeerSync sync, List<DigestRequest> answered, Message.Answer answer) {
+        holders.onAnswer(sync.peer(), answered, answer);
+        visits.onAnswer(sync.peer(), answered, answer);
         sync.summaryBackoff().endPerTopicRound(answer.responses().isEmpty());
         long intervalMillis = sync.summaryBackoff().endSummaryRound(answer.differs());
         if (intervalMillis == 0 || !answer.differs()) {
@@ -133,7 +160,7 @@ public final class Rounds {
         addBuiltIn(sync);
         byInterval
                 .of(intervalMillis)
-                .differingFrom(answer.parts(), sync.closedAtPeer())
+                .differingFrom(answer.parts(), holders.lackedBy(sync.peer()))
                 .forEach(topic -> add(sync, topic));
         return takeRequests();
     }

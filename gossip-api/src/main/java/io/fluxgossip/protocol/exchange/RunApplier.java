@@ -84,10 +84,9 @@ public final class RunApplier {
         List<Run> duplicates = new ArrayList<>();
         List<Update> updates = new ArrayList<>(delta.entryCount());
         @Nullable NodeId from = isConnected ? peer : null;
-        List<Run> runs = delta.heldAt(context.leaseMillis()).runs();
-        if (membership.isObserver(peer)) {
-            runs = ownWritesOf(peer, runs);
-        }
+        List<Run> runs = membership
+                .roleOf(peer)
+                .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
         topic.room().makeRoomFor(runs);
         for (int i = 0; i < runs.size(); i++) {
             Run received = runs.get(i);
@@ -126,14 +125,6 @@ public final class RunApplier {
             context.add(new Effect.Changed(topic.name(), List.of())); // snapshots contain the digest
         }
         return duplicates;
-    }
-
-    /** Observers of earlier versions also send the writes of others, and how far they have purged deletes. */
-    private static List<Run> ownWritesOf(NodeId observer, List<Run> runs) {
-        return runs.stream()
-                .filter(run -> run.origin().life().equals(observer) && !run.isEnd())
-                .map(Run::alone)
-                .toList();
     }
 
     /**

@@ -123,6 +123,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return kept.contains(peer);
     }
 
+    /** Returns whether this node alone may keep connections to so many peers. */
+    public boolean canKeep(int peerCount) {
+        return peerCount <= context.config().maxLinks();
+    }
+
     /** Returns whether no link has a message that is being sent, waits to be sent, or awaits an answer. */
     public boolean isQuiet() {
         return links.values().stream().allMatch(PeerLink::isQuiet);
@@ -318,16 +323,17 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /**
      * Chooses the kept connections again, and opens those that are missing.
      *
+     * @param essential the few peers that keep the cluster connected, whatever the topics need
      * @param needs for each push strategy and for the rounds, the peers that they need
      */
-    public void keep(List<List<NodeId>> needs) {
+    public void keep(List<NodeId> essential, List<List<NodeId>> needs) {
         for (PeerLink link : phases.notUp()) {
             boolean hasDeparted = !peers.contains(link.peer()) && !nodes.contains(link.peer());
             if (hasDeparted) {
                 remove(link);
             }
         }
-        kept = chooseKept(needs);
+        kept = chooseKept(essential, needs);
         temporary.removeIf(this::isKept);
         for (PeerLink link : links.values()) {
             boolean isWaiting = link.phase() == Phase.WAITING;
@@ -345,10 +351,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
 
     /**
      * Chooses up to {@code maxLinks} peers. Strategies that need few peers come first, and among their peers those that
-     * follow this node in the order of ids, so that different nodes choose different peers.
+     * follow this node in the order of ids, so that different nodes choose different peers. The others get a
+     * temporary connection for each push or visit.
      */
-    private Set<NodeId> chooseKept(List<List<NodeId>> needs) {
-        Set<NodeId> chosen = new LinkedHashSet<>();
+    private Set<NodeId> chooseKept(List<NodeId> essential, List<List<NodeId>> needs) {
+        Set<NodeId> chosen = new LinkedHashSet<>(essential);
         List<List<NodeId>> fewestFirst = new ArrayList<>(needs);
         fewestFirst.sort(Comparator.comparingInt(List::size));
         for (List<NodeId> needed : fewestFirst) {

@@ -5,6 +5,7 @@ import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import java.time.Duration;
@@ -102,6 +103,10 @@ public final class Membership {
     /** Whether a node is an observer, also if it is not present. */
     public boolean isObserver(NodeId node) {
         return table.isObserver(node);
+    }
+
+    public Role roleOf(NodeId node) {
+        return isObserver(node) ? Role.OBSERVER : Role.MEMBER;
     }
 
     /** Publishes that this node has found a cluster, or else that it is the first of its own. */

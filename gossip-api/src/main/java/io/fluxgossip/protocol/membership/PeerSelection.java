@@ -34,9 +34,6 @@ public final class PeerSelection {
     /** With a lower {@code maxLinks}, push strategies may leave no room for neighbours, so none are kept. */
     private static final int MIN_NEIGHBOURS = 8;
 
-    /** Number of neighbours among the members that hold a topic in async mode. */
-    private static final int NEIGHBOURS_PER_TOPIC = 4;
-
     private final CoreContext context;
     private final Peers peers;
     private final KnownNodes nodes;
@@ -149,7 +146,14 @@ public final class PeerSelection {
      * nodes count for that, or a joining node would close connections that it needs a moment later.
      */
     public List<NodeId> neighbours() {
-        return isLargeWith(nodes.pending().size()) ? onRings(context.self()) : List.of();
+        return isLargeWith(nodes.pending().size())
+                ? onRings(context.self(), context.config().maxLinks())
+                : List.of();
+    }
+
+    /** Returns the two {@linkplain #neighbours() neighbours} on the first ring, which alone connects all members. */
+    public List<NodeId> nearestNeighbours() {
+        return isLarge() ? onRings(context.self(), 2) : List.of();
     }
 
     /**
@@ -157,10 +161,10 @@ public final class PeerSelection {
      * moves on to the next ones when many are lost at once.
      */
     List<NodeId> neighboursOf(NodeId member) {
-        return isLarge() ? onRings(member) : List.of();
+        return isLarge() ? onRings(member, context.config().maxLinks()) : List.of();
     }
 
-    private List<NodeId> onRings(NodeId member) {
+    private List<NodeId> onRings(NodeId member, int degree) {
         List<NodeId> alive = new ArrayList<>(peers.size());
         for (MemberTable.Row row : table.all()) {
             MemberState state = row.memberState();
@@ -168,14 +172,6 @@ public final class PeerSelection {
                 alive.add(state.member());
             }
         }
-        return HashRings.neighbours(member, alive, context.config().maxLinks());
-    }
-
-    /**
-     * Returns the peers that connect the holders of a topic, which might otherwise never meet. If all members hold the
-     * topic, these are some of the {@linkplain #neighbours() neighbours}.
-     */
-    public List<NodeId> neighboursAmong(Peers holders) {
-        return isLarge() ? HashRings.neighbours(context.self(), holders.all(), NEIGHBOURS_PER_TOPIC) : List.of();
+        return HashRings.neighbours(member, alive, degree);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #set}.
  *
  * <p>The core has one instance for the whole cluster, which {@link Membership} updates. Each topic has another
- * with the subset of those members that receive its updates: see {@link #setSubsetOf}.
+ * with the subset of those members that receive its updates: see {@link #setTo}.
  */
 public final class Peers {
 
@@ -55,17 +55,15 @@ public final class Peers {
         setObservers(Set.of());
     }
 
-    /** Replaces the members with those of {@code other} except the excluded ones. Records no arrivals or departures. */
-    public void setSubsetOf(Peers other, Set<NodeId> excluded) {
-        all = excluded.isEmpty()
-                ? other.all
-                : other.all.stream().filter(peer -> !excluded.contains(peer)).toList();
+    /** Replaces the members with these, which are sorted. Records no arrivals or departures. */
+    public void setTo(List<NodeId> members) {
+        all = members;
         hash = 0;
     }
 
     void setObservers(Set<NodeId> present) {
         observers = present.stream().sorted().toList();
-        withoutObservers().setSubsetOf(this, present);
+        withoutObservers().setTo(without(all, observers));
     }
 
     /** Returns the members that are no observers. The result follows later changes. */

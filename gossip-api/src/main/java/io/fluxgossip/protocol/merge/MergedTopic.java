@@ -7,6 +7,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
@@ -150,7 +151,7 @@ public final class MergedTopic {
                     && (entry == null || entry.isTombstone())
                     && isCell(previous)) {
                 cleanup.onValueRemoved(update, entry == null ? lastWriterOf(update.key()) : entry.origin());
-                if (update.dropped() && replica != null && replica.sendsOwnWritesOnly()) {
+                if (update.dropped() && replica != null && replica.role() == Role.OBSERVER) {
                     Slot slot = Slot.fromCellKey(previous.key()); // An observer gives up what the members lack.
                     store.replace(slot, store.cellsOf(slot.key()).without(slot, previous), previous.over());
                 }

@@ -348,6 +348,8 @@ public sealed interface Message {
      * @param clockMillis the clock of the answering node, in milliseconds since the epoch; 0 if it has sent its time on
      *     this connection recently
      * @param topics null unless the exchange has requested them; also null from nodes of earlier versions
+     * @param notOpen the requested topics that the answering node does not have open. Nodes of earlier versions send
+     *     and are sent a {@link Prune} for each instead
      */
     record Answer(
             List<DigestResponse> responses,
@@ -355,9 +357,11 @@ public sealed interface Message {
             List<Long> parts,
             PiggybackedUpdates memberUpdates,
             long clockMillis,
-            @Nullable TopicList topics)
+            @Nullable TopicList topics,
+            List<String> notOpen)
             implements News {
         public Answer {
+            notOpen = List.copyOf(notOpen);
             responses = List.copyOf(responses);
             parts = List.copyOf(parts);
             Objects.requireNonNull(memberUpdates, "memberUpdates");
@@ -365,6 +369,17 @@ public sealed interface Message {
                 throw new IllegalArgumentException(
                         "a summary has " + Summary.PARTS + " parts or none, was " + parts.size());
             }
+        }
+
+        /** Creates an answer that names no topic as not open. */
+        public Answer(
+                List<DigestResponse> responses,
+                boolean differs,
+                List<Long> parts,
+                PiggybackedUpdates memberUpdates,
+                long clockMillis,
+                @Nullable TopicList topics) {
+            this(responses, differs, parts, memberUpdates, clockMillis, topics, List.of());
         }
 
         /** Creates an answer without a list of topics. */

@@ -1,13 +1,16 @@
 package io.fluxgossip.protocol.receipt;
 
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until this node holds a write or its <i>successor</i>, a newer write to the same key.
@@ -26,6 +29,9 @@ public final class Arrival implements Wait.Machine {
     private final Wait wait;
     private final TopicWaits topic;
     private final Version version;
+    private final Roster roster;
+    private final WriteTransfer transfer;
+    private final BiFunction<Quorum, @Nullable Set<NodeId>, StateQuorum> inquiryOf;
 
     /** The inquiry of the writer, and later that of all holders. */
     private final List<StateQuorum> inquiries = new ArrayList<>(0);
@@ -35,14 +41,24 @@ public final class Arrival implements Wait.Machine {
     private long askHoldersMillis;
     private boolean isHeld;
 
-    Arrival(Wait wait, TopicWaits topic, Version version) {
+    Arrival(
+            Wait wait,
+            TopicWaits topic,
+            Version version,
+            Roster roster,
+            WriteTransfer transfer,
+            BiFunction<Quorum, @Nullable Set<NodeId>, StateQuorum> inquiryOf) {
+        this.roster = roster;
+        this.transfer = transfer;
+        this.inquiryOf = inquiryOf;
+
         this.wait = wait;
         this.topic = topic;
         this.version = version;
         startMillis = wait.now();
         fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.windowMillis(true);
         if (!TopicWaits.isReached(topic.open, version)) {
-            wait.parts.transfer.fetchFromOrigin(topic.open, version);
+            transfer.fetchFromOrigin(topic.open, version);
         }
     }
 
@@ -71,8 +87,8 @@ public final class Arrival implements Wait.Machine {
 
     private boolean isSuccessorHeld() {
         if (!TopicWaits.isReached(topic.open, version)) {
-            if (wait.isDue(fetchMillis)) {
-                wait.parts.transfer.fetchFromAnyPeer(topic.open, version);
+            if (wait.isDueElseWakeAt(fetchMillis)) {
+                transfer.fetchFromAnyPeer(topic.open, version);
                 fetchMillis = wait.now() + Math.min(wait.now() - startMillis, MAX_PAUSE_MILLIS);
                 wait.wakeAt(fetchMillis);
             }
@@ -86,15 +102,19 @@ public final class Arrival implements Wait.Machine {
             topic.awaitChange(wait.wake);
         }
         if (inquiries.isEmpty()) {
-            inquiries.add(
-                    new StateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, Quorum.SELECTED, Set.of(version.origin())));
-            boolean isWriterUp = wait.parts.roster.present().contains(version.origin());
+            inquiries.add(inquiryOf.apply(Quorum.SELECTED, Set.of(version.origin())));
+            boolean isWriterUp = roster.present().contains(version.origin());
             askHoldersMillis = wait.now() + (isWriterUp ? WRITER_PATIENCE_MILLIS : 0);
         }
-        if (inquiries.size() == 1 && wait.isDue(askHoldersMillis)) {
-            inquiries.add(new StateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, Quorum.HOLDERS, null));
+        if (inquiries.size() == 1 && wait.isDueElseWakeAt(askHoldersMillis)) {
+            inquiries.add(inquiryOf.apply(Quorum.HOLDERS, null));
         }
-        return inquiries.stream().anyMatch(inquiry -> inquiry.advance() == WaitStatus.MET);
+        for (StateQuorum inquiry : inquiries) {
+            if (inquiry.advance() == WaitStatus.MET) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -47,7 +49,11 @@ final class Collector {
     /** Up to this many requesters get their rounds without a pause, as if they asked by themselves. */
     private static final int FEW_REQUESTERS = 3;
 
-    private final ReceiptParts parts;
+    private final CoreContext context;
+    private final Roster roster;
+    private final Agenda agenda;
+    private final ReceiptRouter router;
+    private final StateInquiries states;
     private final TopicWaits topic;
     private final Inquiry direction;
     private final Agenda.Task nextRound;
@@ -62,11 +68,22 @@ final class Collector {
     private record Request(
             NodeId peer, ReceiptRequest message, @Nullable Round round) {}
 
-    Collector(ReceiptParts parts, TopicWaits topic, Inquiry direction) {
-        this.parts = parts;
+    Collector(
+            CoreContext context,
+            Roster roster,
+            Agenda agenda,
+            ReceiptRouter router,
+            StateInquiries states,
+            TopicWaits topic,
+            Inquiry direction) {
+        this.context = context;
+        this.roster = roster;
+        this.agenda = agenda;
+        this.router = router;
+        this.states = states;
         this.topic = topic;
         this.direction = direction;
-        this.nextRound = parts.agenda.task(this::startRoundIfDue);
+        this.nextRound = agenda.task(this::startRoundIfDue);
     }
 
     /** Returns the time after which a member that lacks a write is late. */
@@ -78,18 +95,18 @@ final class Collector {
     }
 
     /** Returns the nodes for which a {@link MemberReceipts} has a bit. */
-    static List<NodeId> membersAndSelf(ReceiptParts parts) {
-        return Stream.concat(parts.roster.present().all().stream(), Stream.of(parts.context.self()))
+    static List<NodeId> membersAndSelf(Roster roster, CoreContext context) {
+        return Stream.concat(roster.present().all().stream(), Stream.of(context.self()))
                 .sorted()
                 .toList();
     }
 
     private long pauseMillis() {
-        return Inquiry.pauseMillis(parts.roster.present().size());
+        return Inquiry.pauseMillis(roster.present().size());
     }
 
     void onRequest(NodeId peer, ReceiptRequest message) {
-        if (!parts.roster.present().contains(message.origin())) {
+        if (!roster.present().contains(message.origin())) {
             sendResult(new Request(peer, message, null), Map.of());
             return;
         }
@@ -103,12 +120,12 @@ final class Collector {
         if (round != null && round.result != null) {
             sendResult(request, round.result);
         } else if (isRepeated) {
-            parts.router.answer(peer, new ReceiptAnswer(message.number(), Receipt.BEHIND, 0));
+            router.answer(peer, new ReceiptAnswer(message.number(), Receipt.BEHIND, 0));
         }
     }
 
     private void startRoundIfDue() {
-        long now = parts.context.nowMillis();
+        long now = context.nowMillis();
         long oldMillis = now - 2 * (pauseMillis() + patienceMillis(topic.open));
         requests.values().removeIf(request -> request.round() != null && request.round().endMillis < oldMillis);
         if (requests.values().stream().allMatch(request -> request.round() != null)) {
@@ -129,12 +146,12 @@ final class Collector {
 
     private void sendResult(Request request, Map<NodeId, Receipt> receipts) {
         long purgedMillis = topic.open.replica().gcWatermark() >> Version.COUNTER_BITS;
-        boolean hasPurgedRecently = purgedMillis > parts.context.wallMillis() - MIN_PURGED_AGE_MILLIS;
+        boolean hasPurgedRecently = purgedMillis > context.wallMillis() - MIN_PURGED_AGE_MILLIS;
         Map<NodeId, Receipt> all = new HashMap<>(hasPurgedRecently ? Map.of() : receipts);
-        all.put(parts.context.self(), Receipt.HELD);
+        all.put(context.self(), Receipt.HELD);
         KeyFindings replica = new KeyFindings(topic.open.replicaId(), Bytes.EMPTY, 0, List.of());
-        MemberReceipts bits = MemberReceipts.of(parts.roster.present().hash(), membersAndSelf(parts), all);
-        parts.router.answer(
+        MemberReceipts bits = MemberReceipts.of(roster.present().hash(), membersAndSelf(roster, context), all);
+        router.answer(
                 request.peer(), new ReceiptAnswer(request.message().number(), Receipt.HELD, 0, replica, false, bits));
     }
 
@@ -145,11 +162,11 @@ final class Collector {
 
     /** One inquiry with all members that are alive. It ends when all have answered, or none makes progress. */
     private final class Round {
-        private final long startMillis = parts.context.nowMillis();
+        private final long startMillis = context.nowMillis();
         private final Fingerprint state = topic.open.replica().fingerprint();
         private final boolean isStateComplete = !topic.open.droppedValues().areDue();
-        private final Agenda.Task check = parts.agenda.task(this::check);
-        private final Poll poll = parts.states.poll(topic, direction, check::runSoon);
+        private final Agenda.Task check = agenda.task(this::check);
+        private final Poll poll = states.poll(topic, direction, check::runSoon);
 
         // Set when the round ends
         private long endMillis = Agenda.NEVER;
@@ -157,7 +174,7 @@ final class Collector {
 
         Round() {
             running.add(this);
-            parts.roster.present().all().stream().filter(parts.roster::isAlive).forEach(poll::ask);
+            roster.present().all().stream().filter(roster::isAlive).forEach(poll::ask);
             check.runSoon();
         }
 
@@ -168,23 +185,23 @@ final class Collector {
             return direction == Inquiry.MEMBER_HOLDS_OURS
                     && result != null
                     && !result.containsValue(Receipt.NOT_OPEN)
-                    && parts.context.nowMillis() - startMillis < pauseMillis()
+                    && context.nowMillis() - startMillis < pauseMillis()
                     && isStateComplete
                     && state.equals(topic.open.replica().fingerprint());
         }
 
         private void check() {
-            poll.forget(member -> !parts.roster.present().contains(member));
+            poll.forget(member -> !roster.present().contains(member));
             long lateMillis = Math.max(startMillis, poll.progressMillis()) + patienceMillis(topic.open);
             boolean isSettled =
                     poll.answers.values().stream().allMatch(answer -> answer == Receipt.HELD || answer.isRefusal());
-            if (!isSettled && parts.context.nowMillis() < lateMillis) {
+            if (!isSettled && context.nowMillis() < lateMillis) {
                 check.runAt(lateMillis);
                 return;
             }
             Map<NodeId, Receipt> answers = new HashMap<>(poll.answers);
             result = answers;
-            endMillis = parts.context.nowMillis();
+            endMillis = context.nowMillis();
             close();
             if (servesLaterRequests()) {
                 assignWaitingRequests(this);

@@ -2,6 +2,9 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,23 +24,27 @@ final class CollectorChoice {
 
     private record Avoided(long untilMillis, boolean wasLate) {}
 
-    private final ReceiptContext parts;
+    private final CoreContext context;
+    private final Roster roster;
+    private final KnownNodes nodes;
     private final OpenTopic topic;
     private final Map<NodeId, Avoided> avoided = new HashMap<>();
 
-    CollectorChoice(ReceiptContext parts, OpenTopic topic) {
-        this.parts = parts;
+    CollectorChoice(CoreContext context, Roster roster, KnownNodes nodes, OpenTopic topic) {
+        this.context = context;
+        this.roster = roster;
+        this.nodes = nodes;
         this.topic = topic;
     }
 
     /** Returns null if this node has to ask the members itself. */
     @Nullable
     NodeId best() {
-        avoided.values().removeIf(member -> member.untilMillis() <= parts.context.nowMillis());
+        avoided.values().removeIf(member -> member.untilMillis() <= context.nowMillis());
         if (avoided.values().stream().filter(Avoided::wasLate).count() >= MAX_LATE) {
             return null;
         }
-        long ownRank = rankOf(parts.context.self());
+        long ownRank = rankOf(context.self());
         return topic.recipients().all().stream()
                 .filter(member -> rankOf(member) > ownRank && isAvailable(member))
                 .max(Comparator.comparingLong(this::rankOf))
@@ -50,13 +57,13 @@ final class CollectorChoice {
 
     private boolean isAvailable(NodeId member) {
         return !avoided.containsKey(member)
-                && parts.roster.isAlive(member)
-                && !parts.roster.isLeaving(member)
+                && roster.isAlive(member)
+                && !roster.isLeaving(member)
                 && topic.mayWrite(member)
-                && parts.nodes.capabilitiesOf(member).collects();
+                && nodes.capabilitiesOf(member).collects();
     }
 
     void avoid(NodeId member, boolean wasLate) {
-        avoided.put(member, new Avoided(parts.context.nowMillis() + AVOID_MILLIS, wasLate));
+        avoided.put(member, new Avoided(context.nowMillis() + AVOID_MILLIS, wasLate));
     }
 }

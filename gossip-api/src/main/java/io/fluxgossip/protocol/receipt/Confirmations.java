@@ -6,22 +6,23 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.context.SetMultimap;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.topic.Denials;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The core's entry point for all questions of who holds what. The node passes it a {@link Goal} for each call that
@@ -39,11 +40,22 @@ import java.util.Set;
  */
 public final class Confirmations {
 
-    private final ReceiptParts parts;
+    private final CoreContext context;
+    private final Topics topics;
+    private final Roster roster;
+    private final ConnectionPool links;
+    private final WriteTransfer transfer;
+    private final Agenda agenda;
+    private final ReceiptRouter router;
+    private final ReceiptRequester writes;
+    private final StateInquiries states;
+    private final HolderSurvey survey;
+    private final Machines machines;
+
     private final ReceiptResponder responder;
 
     private final Map<Long, Wait> waits = new LinkedHashMap<>();
-    private final Map<String, Set<Wait>> waitsByTopic = new HashMap<>();
+    private final SetMultimap<String, Wait> waitsByTopic = new SetMultimap<>();
 
     /** The collections that this node serves for peers, by topic. */
     private final Map<String, Map<Inquiry, Collector>> collectors = new HashMap<>();
@@ -60,39 +72,46 @@ public final class Confirmations {
             ConnectionPool links,
             Outbox outbox,
             WriteTransfer transfer,
-            RttEstimator roundTrips) {
-        parts = new ReceiptParts(context, topics, roster, nodes, links, outbox, transfer, roundTrips);
-        responder = new ReceiptResponder(context, topics, links, outbox);
+            RttEstimator roundTrips,
+            Denials denials,
+            BiConsumer<NodeId, OpenTopic> onNotOpen) {
+        this.context = context;
+        this.topics = topics;
+        this.roster = roster;
+        this.links = links;
+        this.transfer = transfer;
+        agenda = new Agenda(context);
+        router = new ReceiptRouter(context, roster, nodes, links, outbox, roundTrips);
+        writes = new ReceiptRequester(context, links, outbox, agenda, router);
+        states = new StateInquiries(context, roster, nodes, links, transfer, agenda, router);
+        survey = new HolderSurvey(context, roster, nodes, links, transfer, agenda, router, onNotOpen);
+        machines =
+                new Machines(context, topics, roster, nodes, links, transfer, agenda, router, writes, states, survey);
+        responder = new ReceiptResponder(context, topics, links, outbox, agenda, denials);
     }
 
     public ReceiptRequester writes() {
-        return parts.writes;
-    }
-
-    private Set<Wait> waitsFor(String topic) {
-        return waitsByTopic.getOrDefault(topic, Set.of());
+        return writes;
     }
 
     // Calls of the node
 
     public void begin(long call, Goal goal) {
-        Wait wait = goal.begin(parts, call);
+        Wait wait = new Wait(context, agenda, machines, call, goal);
         waits.put(call, wait);
-        waitsByTopic
-                .computeIfAbsent(goal.topic(), topic -> new LinkedHashSet<>())
-                .add(wait);
+        waitsByTopic.add(goal.topic(), wait);
     }
 
     /** Lets the wait for the readiness of a topic ask the members at once. */
     public void hurry(String topic) {
-        waitsFor(topic).forEach(wait -> wait.machine().hurry());
+        waitsByTopic.get(topic).forEach(wait -> wait.machine().hurry());
     }
 
     public void cancel(long call) {
         Wait wait = waits.remove(call);
         if (wait != null) {
             wait.close();
-            waitsByTopic.computeIfPresent(wait.topic, (topic, all) -> all.remove(wait) && all.isEmpty() ? null : all);
+            waitsByTopic.remove(wait.topic, wait);
         }
     }
 
@@ -100,20 +119,20 @@ public final class Confirmations {
 
     public void receive(NodeId peer, Message.ReceiptRequest request) {
         NodeId target = request.target();
-        OpenTopic topic = parts.topics.find(request.topic());
+        OpenTopic topic = topics.find(request.topic());
         if (target != null) {
-            parts.router.forwardRequest(peer, target, request);
+            router.forwardRequest(peer, target, request);
             if (topic != null
-                    && topic.observers().contains(peer)
+                    && topic.holders().observers().contains(peer)
                     && topic.recipients().contains(target)) {
-                parts.transfer.compare(target, topic); // The observer cannot push its write there, and no member does.
+                transfer.compare(target, topic); // The observer cannot push its write there, and no member does.
             }
         } else if (request.collection() != 0 && topic != null && topic.mayRead(peer)) {
             collectors
                     .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))
                     .computeIfAbsent(
                             StateProof.directionOfCollection(request),
-                            direction -> new Collector(parts, parts.waitsOf(topic), direction))
+                            direction -> machines.collector(topic, direction))
                     .onRequest(peer, request);
         } else {
             responder.onRequest(peer, request);
@@ -121,7 +140,7 @@ public final class Confirmations {
     }
 
     public void receive(NodeId peer, Message.ReceiptAnswer answer) {
-        parts.router.onAnswer(peer, answer);
+        router.onAnswer(peer, answer);
     }
 
     /** Passes on what the answer to an exchange of this node shows of the peer's topics. */
@@ -134,9 +153,9 @@ public final class Confirmations {
     /** Passes on the topics in which an exchange of the peer has shown equal states. Of others it shows nothing. */
     public void onAnswerSent(NodeId peer, List<DigestRequest> requests, Message.Answer answer) {
         if (!waits.isEmpty()) {
-            Map<String, PeerState> equal = PeerState.byTopic(parts.context.nowMillis(), requests, answer);
+            Map<String, PeerState> equal = PeerState.byTopic(context.nowMillis(), requests, answer);
             equal.forEach((topic, state) -> {
-                if (state.digest() == null) {
+                if (state.showsNoDifference()) {
                     onPeerState(peer, topic, state);
                 }
             });
@@ -144,47 +163,65 @@ public final class Confirmations {
     }
 
     private void onPeerState(NodeId peer, String name, PeerState state) {
-        TopicWaits topic = parts.openTopics.get(name);
-        if (topic != null && parts.roster.hasJoined()) {
+        TopicWaits topic = machines.findWaits(name);
+        if (topic != null && roster.hasJoined()) {
             topic.listeners.forEach(listener -> listener.onPeerState(peer, state));
-            parts.states.onPeerState(peer, name, state);
+            states.onPeerState(peer, name, state);
         }
     }
 
     // Other events
 
     public void onTopicOpened(String topic) {
-        waitsFor(topic).forEach(wait -> wait.wake.run());
+        responder.onTopicOpenedOrClosed(topic);
+        waitsByTopic.get(topic).forEach(wait -> wait.wake.run());
     }
 
     /** Ends the calls for a topic without a report. */
-    public void onTopicClosed(String topic) {
-        List.copyOf(waitsFor(topic)).forEach(wait -> cancel(wait.call));
-        waitsFor(Rights.MODES).forEach(wait -> wait.wake.run());
-        Optional.ofNullable(parts.openTopics.remove(topic)).ifPresent(TopicWaits::close);
+    public void onTopicClosed(OpenTopic closed) {
+        String topic = closed.name();
+        List.copyOf(waitsByTopic.get(topic)).forEach(wait -> cancel(wait.call));
+        waitsByTopic.get(Rights.MODES).forEach(wait -> wait.wake.run());
+        machines.onTopicClosed(topic);
+        survey.onTopicClosed(closed);
+        responder.onTopicOpenedOrClosed(topic);
         Optional.ofNullable(collectors.remove(topic))
                 .ifPresent(all -> all.values().forEach(Collector::close));
-        parts.states.removeAll(subject -> subject.topic().equals(topic));
+        states.removeAll(subject -> subject.topic().equals(topic));
     }
 
     /** Called when a member reports that it does not have a topic open, so it no longer holds what it has confirmed. */
     public void onTopicClosedAt(NodeId member, String topic) {
-        parts.states.onTopicClosedAt(member, topic);
+        states.onTopicClosedAt(member, topic);
+    }
+
+    /** Asks the members of which a topic needs to know whether they hold it. */
+    public void findHolders(OpenTopic topic) {
+        survey.update(topic);
+    }
+
+    /** Called when a member has said whether it holds a topic, and that was news. */
+    public void onHoldersChanged(NodeId member, OpenTopic topic) {
+        survey.onAnswered(member, topic);
+        TopicWaits waiting = machines.findWaits(topic.name());
+        if (waiting != null) {
+            waiting.listeners.forEach(PeerState.Listener::onHoldersChanged);
+        }
     }
 
     public void onDisconnected(NodeId peer) {
         responder.onDisconnected(peer);
-        parts.writes.onDisconnected(peer);
+        writes.onDisconnected(peer);
     }
 
     /** Stops asking the members that have departed. */
     public void onMembersChanged() {
-        parts.states.removeAll(subject -> !parts.roster.present().contains(subject.member()));
+        states.removeAll(subject -> !roster.present().contains(subject.member()));
         waits.values().forEach(wait -> wait.wake.run());
     }
 
     public void onTimer(long forMillis) {
-        parts.agenda.onTimer(forMillis);
+        agenda.onTimer(forMillis);
     }
 
     /** Answers the requests of peers whose writes have arrived. Called at the end of an input. */
@@ -194,17 +231,17 @@ public final class Confirmations {
 
     /** Runs the machines that the events of an input concern. Called at its end, after each input while any waits. */
     public void advance() {
-        boolean haveMembersChanged = memberRevision != parts.roster.revision();
-        if (haveMembersChanged || linkRevision != parts.links.revision()) {
+        boolean haveMembersChanged = memberRevision != roster.revision();
+        if (haveMembersChanged || linkRevision != links.revision()) {
             waits.values().stream()
                     .filter(wait -> haveMembersChanged || wait.machine().followsConnections())
                     .forEach(wait -> wait.wake.run());
         }
-        memberRevision = parts.roster.revision();
-        linkRevision = parts.links.revision();
-        parts.agenda.run();
+        memberRevision = roster.revision();
+        linkRevision = links.revision();
+        agenda.run();
         if (!waits.isEmpty()) {
-            parts.context.defer(FollowUp.CONFIRMATIONS);
+            context.defer(FollowUp.CONFIRMATIONS);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,54 +28,37 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
 
     /** This node holds a write, or a newer one to its key. */
     public static Goal arrival(String topic, Version version) {
-        return new Goal(topic, (wait, open) -> new Arrival(wait, open, version));
+        return new Goal(topic, (machines, wait, open) -> machines.arrival(wait, open, version));
     }
 
     /** This node and a quorum of the selected members hold a write or a newer one to its key. Null selects all. */
     public static Goal holders(String topic, Version version, Quorum quorum, @Nullable Set<NodeId> selected) {
-        return new Goal(topic, (wait, open) -> new WriteQuorum(wait, open, version, quorum, selected));
+        return new Goal(topic, (machines, wait, open) -> machines.writeQuorum(wait, open, version, quorum, selected));
     }
 
     /** A quorum of the selected members holds the state of this node, or this node holds theirs. Null selects all. */
     public static Goal state(String topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
-        return new Goal(topic, (wait, open) -> new StateQuorum(wait, open, direction, quorum, selected));
+        return new Goal(topic, (machines, wait, open) -> machines.stateQuorum(wait, open, direction, quorum, selected));
     }
 
-    /** This node holds what the connected members hold. They are asked only after {@code askAfterMillis}. */
+    /** This node holds what the other holders hold. They are asked only after {@code askAfterMillis}. */
     public static Goal readiness(String topic, long askAfterMillis) {
-        return new Goal(topic, (wait, open) -> new Readiness(wait, open, askAfterMillis));
+        return new Goal(topic, (machines, wait, open) -> machines.readiness(wait, open, askAfterMillis));
     }
 
     /** This node fetches what some members hold, in any mode. Members that are not alive are not waited for. */
     public static Goal catchUp(String topic, Set<NodeId> members) {
-        return new Goal(topic, (wait, open) -> {
-            CatchUp catchUp = new CatchUp(wait, open, Inquiry.WE_HOLD_MEMBERS);
-            return new Wait.Machine() {
-                @Override
-                public WaitStatus advance() {
-                    List<NodeId> alive = members.stream()
-                            .filter(wait.parts.roster::isAlive)
-                            .sorted()
-                            .toList();
-                    return catchUp.advance(alive, true) ? WaitStatus.MET : WaitStatus.ASKING;
-                }
-
-                @Override
-                public void close() {
-                    catchUp.close();
-                }
-            };
-        });
+        return new Goal(topic, (machines, wait, open) -> machines.catchUp(wait, open, members));
     }
 
     /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */
     public static Goal handover(@Nullable String topic, long idleMillis) {
-        return new Goal(Rights.MODES, (wait, open) -> new Handover(wait, topic, idleMillis));
+        return new Goal(Rights.MODES, (machines, wait, open) -> machines.handover(wait, topic, idleMillis));
     }
 
     /** A goal that is never met, so that it is only reported as late. */
     public static Goal pause(long millis) {
-        return new Goal(Rights.MODES, (wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
+        return new Goal(Rights.MODES, (machines, wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
     }
 
     public Goal lateAfter(long millis) {
@@ -85,9 +67,5 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
 
     public Goal withEachChange() {
         return new Goal(topic, lateAfterMillis, true, plan);
-    }
-
-    Wait begin(ReceiptParts parts, long call) {
-        return new Wait(parts, call, topic, lateAfterMillis, reportsEachChange, plan);
     }
 }

@@ -1,10 +1,10 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.Collection;
@@ -12,52 +12,63 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until the connected members hold what this node holds, before the node leaves or closes a topic. Suspected
- * members are not waited for, and leaving ones only if no member stays.
+ * Waits until the other holders of topics hold what this node holds, before the node leaves or closes a topic. These
+ * are the connected members, and all holders of a topic that has few. Suspected members are not waited for, and leaving
+ * ones only if no member stays.
  *
  * <pre>
- *                members have caught up             and with the last writes              answered, or 500 ms
- * WHILE_WRITING ───────────────────────► FINISHING ─────────────────────────► LAST_COPIES ───────────────────► MET
+ *                members have caught up             and with the last writes
+ * WHILE_WRITING ───────────────────────► FINISHING ─────────────────────────► MET
  * </pre>
  *
- * <p>A node that has not joined is done if it has written nothing. A node without members is done, unless they have
- * failed. The notes say what members lack. At the end they name the topics that no other member has open.
+ * <p>A member without a connection is given up after a short silence, unless the values would be lost without it. A
+ * node that has not joined is done if it has written nothing. A node without members is done, unless they have failed.
+ * The notes say what members lack.
  */
 final class Handover implements Wait.Machine {
 
-    private static final long LAST_COPY_CHECK_MILLIS = 500;
-    private static final int MAX_LAST_COPY_CHECKS = 256;
-
     private enum Phase {
         WHILE_WRITING,
-        FINISHING,
-        LAST_COPIES
+        FINISHING
     }
 
     private final Wait wait;
     private final Roster roster;
+    private final ConnectionPool links;
     private final Topics open;
+    private final HolderSurvey survey;
+    private final Function<OpenTopic, OutboundCatchUp> newCatchUp;
+
     private final @Nullable String onlyTopic;
     private final long maxIdleMillis;
-    private final Map<String, CatchUp> catchUps = new TreeMap<>();
-
-    /** For the topics that may have no other copy, the question whether a second member holds them. */
-    private final Map<String, StateQuorum> copyChecks = new TreeMap<>();
+    private final Map<String, OutboundCatchUp> catchUps = new TreeMap<>();
 
     private Phase phase = Phase.WHILE_WRITING;
     private long progressMillis;
 
-    Handover(Wait wait, @Nullable String onlyTopic, long maxIdleMillis) {
+    Handover(
+            Wait wait,
+            Roster roster,
+            ConnectionPool links,
+            Topics open,
+            HolderSurvey survey,
+            Function<OpenTopic, OutboundCatchUp> newCatchUp,
+            @Nullable String onlyTopic,
+            long maxIdleMillis) {
         this.wait = wait;
-        this.roster = wait.parts.roster;
-        this.open = wait.parts.topics;
+        this.roster = roster;
+        this.links = links;
+        this.open = open;
+        this.survey = survey;
+        this.newCatchUp = newCatchUp;
+
         this.onlyTopic = onlyTopic;
         this.maxIdleMillis = maxIdleMillis;
         this.progressMillis = wait.now();
@@ -71,9 +82,7 @@ final class Handover implements Wait.Machine {
 
     @Override
     public WaitStatus advance() {
-        if (phase == Phase.LAST_COPIES) {
-            return checkCopies();
-        }
+
         if (!roster.hasJoined()) {
             boolean hasWritten =
                     topics().stream().anyMatch(topic -> topic.replica().watermark(topic.writer()) > 0);
@@ -85,45 +94,76 @@ final class Handover implements Wait.Machine {
         if (!catchUp()) {
             return phase == Phase.WHILE_WRITING ? WaitStatus.ASKING : WaitStatus.CAUGHT_UP;
         }
-        progressMillis = wait.now();
         if (phase == Phase.WHILE_WRITING) {
+            progressMillis = wait.now();
             phase = Phase.FINISHING;
             return advance();
         }
-        phase = Phase.LAST_COPIES;
-        catchUps.values().stream()
-                .filter(catchUp -> !catchUp.isOpenAtAPeer())
-                .map(catchUp -> catchUp.topic)
-                .filter(Handover::hasValuesToPreserve)
-                .limit(MAX_LAST_COPY_CHECKS)
-                .forEach(topic -> copyChecks.put(
-                        topic.name(),
-                        new StateQuorum(
-                                wait, wait.parts.waitsOf(topic), Inquiry.MEMBER_HOLDS_OURS, Quorum.of(2), null)));
-        return checkCopies();
+        return WaitStatus.MET;
     }
 
     /** Follows the topics as they are opened and closed. Once writes have stopped, the last ones are included. */
     private boolean catchUp() {
         boolean doAllLeave = roster.present().all().stream().allMatch(roster::isLeaving);
-        List<NodeId> required = CatchUp.connectedMembers(wait.parts).stream()
+        List<NodeId> staying = roster.present().all().stream()
                 .filter(member -> roster.isAlive(member) && (doAllLeave || !roster.isLeaving(member)))
                 .toList();
-        for (CatchUp catchUp : List.copyOf(catchUps.values())) {
+        for (OutboundCatchUp catchUp : List.copyOf(catchUps.values())) {
             if (open.find(catchUp.topic.name()) != catchUp.topic
                     || (phase == Phase.FINISHING && catchUp.isOutdated())) {
                 catchUp.close();
                 catchUps.remove(catchUp.topic.name());
             }
         }
-        boolean areAllDone = !required.isEmpty();
+        boolean areAllDone = staying.stream().anyMatch(links::isConnected);
         for (OpenTopic topic : topics()) {
-            CatchUp catchUp = catchUps.computeIfAbsent(
-                    topic.name(), name -> new CatchUp(wait, wait.parts.waitsOf(topic), Inquiry.MEMBER_HOLDS_OURS));
-            areAllDone &= catchUp.advance(required, /* mayAsk= */ true);
+            OutboundCatchUp catchUp = catchUps.get(topic.name());
+            if (catchUp == null) {
+                catchUp = begin(topic, staying);
+            }
+            areAllDone &= advance(catchUp, staying);
             progressMillis = Math.max(progressMillis, catchUp.progressMillis());
         }
         return areAllDone;
+    }
+
+    /** Before this node takes the last copy away, it asks all members again: one may just have opened the topic. */
+    private OutboundCatchUp begin(OpenTopic topic, List<NodeId> staying) {
+        if (staying.stream().noneMatch(topic.recipients()::contains) && hasValuesToPreserve(topic)) {
+            staying.forEach(topic.holders()::doubt);
+            survey.update(topic);
+        }
+        OutboundCatchUp catchUp = newCatchUp.apply(topic);
+        catchUps.put(topic.name(), catchUp);
+        return catchUp;
+    }
+
+    /** Advances the handover of one topic, and returns whether it is done. */
+    private boolean advance(OutboundCatchUp catchUp, List<NodeId> staying) {
+        Holders holders = catchUp.topic.holders();
+        boolean needsDistant = holders.areFew()
+                || staying.stream().noneMatch(member -> links.isConnected(member) && holders.mayHold(member));
+        catchUp.advance(
+                staying.stream()
+                        .filter(member ->
+                                links.isConnected(member) || (needsDistant && holders.isExpectedToHold(member)))
+                        .toList(),
+                /* mayAsk= */ true);
+
+        List<NodeId> missing = staying.stream()
+                .filter(member -> !catchUp.isDone(member))
+                .filter(member -> links.isConnected(member) || (needsDistant && holders.mayHold(member)))
+                .toList();
+        if (missing.isEmpty() || missing.stream().anyMatch(links::isConnected)) {
+            return missing.isEmpty();
+        }
+        boolean hasNoOtherCopy = missing.stream().anyMatch(holders::holds)
+                && staying.stream().noneMatch(member -> holders.holds(member) && catchUp.isDone(member));
+        if (hasNoOtherCopy && hasValuesToPreserve(catchUp.topic)) {
+            return false;
+        }
+        long silentMillis = Math.max(catchUp.startMillis, catchUp.progressMillis()) + survey.patienceMillis();
+        return wait.isDueElseWakeAt(Math.min(silentMillis, Math.min(wait.lateMillis(), idleMillis())));
     }
 
     /** Returns whether a topic has values of the application that are neither events nor bound to an owner. */
@@ -134,25 +174,10 @@ final class Handover implements Wait.Machine {
                         .anyMatch(entry -> !entry.isOwned());
     }
 
-    /** A peer that does not have a topic open answers an exchange like one that holds the same, so it is asked. */
-    private WaitStatus checkCopies() {
-        boolean isDecided = copyChecks.entrySet().stream()
-                .filter(check ->
-                        open.contains(check.getKey()) && check.getValue().advance() == WaitStatus.ASKING)
-                .toList()
-                .isEmpty();
-        long limitMillis = Math.min(progressMillis + LAST_COPY_CHECK_MILLIS, wait.lateMillis());
-        return isDecided || wait.isDue(limitMillis) ? WaitStatus.MET : WaitStatus.CAUGHT_UP;
-    }
-
     @Override
     public List<String> notes(WaitStatus status) {
         if (status == WaitStatus.MET) {
-            return copyChecks.entrySet().stream()
-                    .filter(check ->
-                            Set.copyOf(check.getValue().receipts().values()).equals(Set.of(Receipt.NOT_OPEN)))
-                    .map(Map.Entry::getKey)
-                    .toList();
+            return List.of();
         }
         if (roster.present().isEmpty()) {
             return List.of("all other members have failed");
@@ -160,6 +185,16 @@ final class Handover implements Wait.Machine {
         return roster.present().all().stream()
                 .flatMap(member -> describe(member).stream())
                 .toList();
+    }
+
+    @Override
+    public List<String> lastCopies(WaitStatus status) {
+        return status != WaitStatus.MET || roster.present().isEmpty()
+                ? List.of()
+                : topics().stream()
+                        .filter(topic -> topic.recipients().isEmpty() && hasValuesToPreserve(topic))
+                        .map(OpenTopic::name)
+                        .toList();
     }
 
     private Optional<String> describe(NodeId member) {
@@ -173,7 +208,9 @@ final class Handover implements Wait.Machine {
         if (values > 0) {
             return Optional.of(member.name() + " lacks " + values + " values");
         }
-        boolean isDone = catchUps.values().stream().allMatch(catchUp -> catchUp.isDone(member));
+        boolean isDone = catchUps.values().stream()
+                .allMatch(catchUp ->
+                        catchUp.isDone(member) || !catchUp.topic.holders().mayHold(member));
         return isDone ? Optional.empty() : Optional.of(member.name() + " has not confirmed all keys");
     }
 
@@ -190,6 +227,5 @@ final class Handover implements Wait.Machine {
     @Override
     public void close() {
         catchUps.values().forEach(CatchUp::close);
-        copyChecks.values().forEach(StateQuorum::close);
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
@@ -54,6 +55,17 @@ record PeerState(
         return response instanceof DigestResponse.Equal ? this : null;
     }
 
+    /** Returns whether the peer holds the state that this node had when it asked, or has not opened the topic. */
+    boolean showsNoDifference() {
+        return digest == null;
+    }
+
+    /** Returns the fingerprint that this node has sent; null if the request had none. */
+    @Nullable
+    Fingerprint comparedFingerprint() {
+        return request instanceof DigestRequest.Compare compare ? compare.fingerprint() : null;
+    }
+
     /**
      * Returns whether a replica that covers the digest holds less than the peer because it has refused entries. If the
      * peer has refused entries too, that is so only if it holds more than the limits of the replica allow.
@@ -82,5 +94,8 @@ record PeerState(
     /** Receives the state of a peer's topic. */
     interface Listener {
         void onPeerState(NodeId peer, PeerState state);
+
+        /** Called when this node has learned whether a member holds the topic. */
+        void onHoldersChanged();
     }
 }

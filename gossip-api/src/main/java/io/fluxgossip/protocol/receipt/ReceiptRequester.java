@@ -3,7 +3,10 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.HistoryId;
+import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyFindings;
@@ -37,7 +40,10 @@ public final class ReceiptRequester {
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 16_000;
 
-    private final ReceiptContext parts;
+    private final CoreContext context;
+    private final ConnectionPool links;
+    private final Outbox outbox;
+    private final Agenda agenda;
     private final ReceiptRouter router;
 
     /** The writes that each member has yet to confirm, by history. Neither level contains an empty value. */
@@ -46,8 +52,11 @@ public final class ReceiptRequester {
     /** A write with the hash of its key, or {@link HashedWrite#UNKNOWN_KEY}, and the polls that wait for it. */
     private record Awaited(long keyHash, Set<Poll> polls) {}
 
-    ReceiptRequester(ReceiptContext parts, ReceiptRouter router) {
-        this.parts = parts;
+    ReceiptRequester(CoreContext context, ConnectionPool links, Outbox outbox, Agenda agenda, ReceiptRouter router) {
+        this.context = context;
+        this.links = links;
+        this.outbox = outbox;
+        this.agenda = agenda;
         this.router = router;
     }
 
@@ -66,11 +75,11 @@ public final class ReceiptRequester {
             void stop(NodeId member) {
                 Unconfirmed writes = unconfirmed.getOrDefault(member, Map.of()).get(history);
                 Awaited write = writes == null ? null : writes.awaited.get(version.timestamp());
-                if (writes != null
-                        && write != null
-                        && write.polls().remove(this)
-                        && write.polls().isEmpty()) {
-                    writes.remove(version.timestamp());
+                if (writes != null && write != null) {
+                    write.polls().remove(this);
+                    if (write.polls().isEmpty()) {
+                        writes.remove(version.timestamp());
+                    }
                 }
             }
         };
@@ -116,8 +125,8 @@ public final class ReceiptRequester {
         private final OpenTopic topic;
         private final HistoryId history;
         private final NavigableMap<Long, Awaited> awaited = new TreeMap<>();
-        private final Agenda.Task ask = parts.agenda.task(this::ask);
-        private final Agenda.Task retry = parts.agenda.task(this::retry);
+        private final Agenda.Task ask = agenda.task(this::ask);
+        private final Agenda.Task retry = agenda.task(this::retry);
 
         /** The request that is in flight; null if a new one is to be sent. */
         private ReceiptRouter.@Nullable Question question;
@@ -144,7 +153,7 @@ public final class ReceiptRequester {
             awaited.put(version.timestamp(), new Awaited(keyHash, known.polls()));
             hasNewWrites = true;
             retryDelayMillis = FIRST_RETRY_MILLIS;
-            retry.runAt(parts.context.nowMillis() + retryDelayMillis);
+            retry.runAt(context.nowMillis() + retryDelayMillis);
             askAgainIfBlocked();
         }
 
@@ -154,8 +163,11 @@ public final class ReceiptRequester {
                 closeQuestion();
                 ask.cancel();
                 retry.cancel();
-                unconfirmed.computeIfPresent(
-                        member, (same, all) -> all.remove(history, this) && all.isEmpty() ? null : all);
+                Map<HistoryId, Unconfirmed> ofMember = unconfirmed.getOrDefault(member, new HashMap<>());
+                ofMember.remove(history, this);
+                if (ofMember.isEmpty()) {
+                    unconfirmed.remove(member);
+                }
             }
         }
 
@@ -173,7 +185,7 @@ public final class ReceiptRequester {
 
         private void ask() {
             if (question == null && router.prefersDirect(member)) {
-                parts.outbox.wake(member);
+                outbox.wake(member);
             } else if (question == null) {
                 createQuestion(Long.MAX_VALUE).send();
                 retry.runIn(router.answerMillis());
@@ -205,7 +217,7 @@ public final class ReceiptRequester {
          */
         ReceiptRouter.Question createQuestion(long pushedUpTo) {
             closeQuestion();
-            int maxListed = KeyComparison.maxListBytes(parts.context, parts.links.up(member)) / HashedWrite.BYTES;
+            int maxListed = KeyComparison.maxListBytes(context, links.up(member)) / HashedWrite.BYTES;
             List<HashedWrite> list = new ArrayList<>();
             Map<Long, Integer> indexByKeyHash = new HashMap<>();
             long upTo = 0;

@@ -14,12 +14,15 @@ import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.store.JournalCursor;
+import io.fluxgossip.protocol.topic.Denials;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,18 +47,32 @@ final class ReceiptResponder {
     /** Maximum number of writes that all pending requests list together. */
     private static final int MAX_PENDING_WRITES = 1 << 18;
 
+    /** Time after which a request is dropped. Its sender repeats it at least twice as often while a caller waits. */
+    private static final long KEEP_MILLIS = 60_000;
+
     private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
     private final Outbox outbox;
+    private final Denials denials;
+    private final Agenda.Task expiry;
 
     /** The requests that wait for writes to arrive. A new request replaces the pending one with the same subject. */
     private final Map<Subject, PendingRequest> pending = new LinkedHashMap<>();
 
+    /** The requests about topics that are not open. They are evaluated only when a topic is opened. */
+    private final Map<Subject, PendingRequest> awaitingTopic = new LinkedHashMap<>();
+
+    /** Number of writes that the requests of both maps list. */
+    private int listedWrites;
+
     /** The subject of a peer's request: the history of {@code origin}, or the whole state of that node. */
     private record Subject(NodeId peer, String topic, NodeId origin, boolean isWholeState) {}
 
-    ReceiptResponder(CoreContext context, Topics topics, ConnectionPool links, Outbox outbox) {
+    ReceiptResponder(
+            CoreContext context, Topics topics, ConnectionPool links, Outbox outbox, Agenda agenda, Denials denials) {
+        this.denials = denials;
+        this.expiry = agenda.task(this::removeExpired);
         this.context = context;
         this.topics = topics;
         this.links = links;
@@ -71,24 +88,75 @@ final class ReceiptResponder {
             return;
         }
         Subject subject = new Subject(peer, request.topic(), request.origin(), request.upTo() == 0);
-        pending.remove(subject);
-        if (hasRoomFor(request)) {
-            pending.put(subject, received);
-            context.defer(FollowUp.RECEIPTS);
+        if (subject.isWholeState() && !topics.contains(request.topic())) {
+            denials.add(request.origin(), request.topic());
+        }
+        remove(subject);
+        boolean hasRoom = mapOf(subject).size() < MAX_PENDING_REQUESTS
+                && listedWrites + request.writes().size() <= MAX_PENDING_WRITES;
+        if (hasRoom) {
+            keep(subject, received);
+            expiry.runAt(received.expiryMillis);
         }
     }
 
-    private boolean hasRoomFor(ReceiptRequest request) {
-        int pendingWrites = pending.values().stream()
-                .mapToInt(other -> other.request.writes().size())
-                .sum();
-        return pending.size() < MAX_PENDING_REQUESTS
-                && pendingWrites + request.writes().size() <= MAX_PENDING_WRITES;
+    private Map<Subject, PendingRequest> mapOf(Subject subject) {
+        return topics.contains(subject.topic()) ? pending : awaitingTopic;
+    }
+
+    private void keep(Subject subject, PendingRequest request) {
+        mapOf(subject).put(subject, request);
+        listedWrites += request.request.writes().size();
+        context.defer(FollowUp.RECEIPTS);
+    }
+
+    private void remove(Subject subject) {
+        PendingRequest removed = (pending.containsKey(subject) ? pending : awaitingTopic).remove(subject);
+        if (removed != null) {
+            listedWrites -= removed.request.writes().size();
+        }
+    }
+
+    private Map<Subject, PendingRequest> select(BiPredicate<Subject, PendingRequest> condition) {
+        Map<Subject, PendingRequest> selected = new LinkedHashMap<>();
+        for (Map<Subject, PendingRequest> kept : List.of(pending, awaitingTopic)) {
+            kept.forEach((subject, request) -> {
+                if (condition.test(subject, request)) {
+                    selected.put(subject, request);
+                }
+            });
+        }
+        return selected;
+    }
+
+    /** Evaluates the requests about a topic that was opened or closed, and keeps them where they then belong. */
+    void onTopicOpenedOrClosed(String topic) {
+        select((subject, request) -> subject.topic().equals(topic)).forEach((subject, request) -> {
+            remove(subject);
+            if (!request.answerIfChanged()) {
+                keep(subject, request);
+            }
+        });
+    }
+
+    private void removeExpired() {
+        select((subject, request) -> request.expiryMillis <= context.nowMillis())
+                .keySet()
+                .forEach(this::remove);
+        if (!pending.isEmpty() || !awaitingTopic.isEmpty()) {
+            expiry.runIn(KEEP_MILLIS);
+        }
     }
 
     /** Evaluates the pending requests again. Called at the end of each input while there are any. */
     void checkPendingRequests() {
-        pending.values().removeIf(PendingRequest::answerIfChanged);
+        List<Subject> finished = new ArrayList<>();
+        pending.forEach((subject, request) -> {
+            if (request.answerIfChanged()) {
+                finished.add(subject);
+            }
+        });
+        finished.forEach(this::remove);
         if (!pending.isEmpty()) {
             context.defer(FollowUp.RECEIPTS);
         }
@@ -96,13 +164,14 @@ final class ReceiptResponder {
 
     /** Drops the pending requests of a peer whose connection has closed. */
     void onDisconnected(NodeId peer) {
-        pending.keySet().removeIf(subject -> subject.peer().equals(peer));
+        select((subject, request) -> subject.peer().equals(peer)).keySet().forEach(this::remove);
     }
 
     /** A received request, with the progress of its evaluation. */
     private final class PendingRequest {
         private final NodeId peer;
         private final ReceiptRequest request;
+        private final long expiryMillis = context.nowMillis() + KEEP_MILLIS;
 
         /** The receipt in the last answer; null before the first answer. */
         private @Nullable Receipt lastSent;

@@ -4,10 +4,14 @@ import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -45,7 +49,10 @@ final class ReceiptRouter {
     /** Shortest time after which a member that has not answered is late. */
     private static final long MIN_ANSWER_MILLIS = 200;
 
-    private final ReceiptContext parts;
+    private final CoreContext context;
+    private final Roster roster;
+    private final KnownNodes nodes;
+    private final Outbox outbox;
     private final ConnectionPool links;
     private final RttEstimator roundTrips;
 
@@ -63,9 +70,18 @@ final class ReceiptRouter {
 
     private record ForwardedRequest(NodeId requester, long originalNumber, NodeId target) {}
 
-    ReceiptRouter(ReceiptContext parts, RttEstimator roundTrips) {
-        this.parts = parts;
-        this.links = parts.links;
+    ReceiptRouter(
+            CoreContext context,
+            Roster roster,
+            KnownNodes nodes,
+            ConnectionPool links,
+            Outbox outbox,
+            RttEstimator roundTrips) {
+        this.context = context;
+        this.roster = roster;
+        this.nodes = nodes;
+        this.outbox = outbox;
+        this.links = links;
         this.roundTrips = roundTrips;
     }
 
@@ -118,7 +134,7 @@ final class ReceiptRouter {
             List<NodeId> relays = prefersDirect == triesOtherRoute ? relaysTo(member, topic) : List.of();
             NodeId peer = relays.isEmpty() ? member : relays.get(attempts / ATTEMPTS_PER_CYCLE % relays.size());
             onSentTo(peer);
-            parts.outbox.send(peer, peer.equals(member) ? request : request.routed(request.number(), member));
+            outbox.send(peer, peer.equals(member) ? request : request.routed(request.number(), member));
         }
 
         void onSentTo(NodeId peer) {
@@ -127,7 +143,7 @@ final class ReceiptRouter {
         }
 
         private void receive(NodeId peer, ReceiptAnswer answer) {
-            parts.nodes.baselines().onReceiptAnswer(peer, member, answer);
+            nodes.baselines().onReceiptAnswer(peer, member, answer);
             if (answer.relayed() || peer.equals(member)) {
                 receipt = answer.receipt();
                 onAnswer.accept(answer);
@@ -147,14 +163,13 @@ final class ReceiptRouter {
 
     /** Whether so many members are being asked that the kept peers lack connections to relay all requests. */
     private boolean needsMoreRelays() {
-        long maxLinks = parts.context.config().maxLinks();
+        long maxLinks = context.config().maxLinks();
         return open.size() > maxLinks * maxLinks;
     }
 
     /** Whether a member is connected, or this node may keep connections to all and is not dialling this one yet. */
     boolean prefersDirect(NodeId member) {
-        boolean mayDial =
-                parts.roster.present().size() <= parts.context.config().maxLinks() && links.find(member) == null;
+        boolean mayDial = roster.present().size() <= context.config().maxLinks() && links.find(member) == null;
         return links.isConnected(member) || mayDial || links.isCongested();
     }
 
@@ -170,8 +185,8 @@ final class ReceiptRouter {
         for (PeerLink link : links.up()) {
             NodeId peer = link.peer();
             boolean canRelay = !peer.equals(member)
-                    && parts.roster.isAlive(peer)
-                    && parts.nodes.capabilitiesOf(peer).relays();
+                    && roster.isAlive(peer)
+                    && nodes.capabilitiesOf(peer).relays();
             if (canRelay && topic.mayWrite(peer)) {
                 long rank = Hashing.hash(memberHash, Hashing.hash(peer)) >>> 1;
                 ranked.put(neighboursOf(peer).contains(member) ? -rank : rank, peer);
@@ -181,17 +196,17 @@ final class ReceiptRouter {
     }
 
     private Set<NodeId> neighboursOf(NodeId peer) {
-        if (neighboursRevision != parts.roster.revision()) {
-            neighboursRevision = parts.roster.revision();
+        if (neighboursRevision != roster.revision()) {
+            neighboursRevision = roster.revision();
             neighbours.clear();
         }
-        return neighbours.computeIfAbsent(peer, unknown -> Set.copyOf(parts.roster.neighboursOf(peer)));
+        return neighbours.computeIfAbsent(peer, unknown -> Set.copyOf(roster.neighboursOf(peer)));
     }
 
     /** Sends an answer to the peer from which its request has arrived, unless that connection has closed. */
     void answer(NodeId peer, ReceiptAnswer answer) {
         if (links.isConnected(peer)) {
-            parts.outbox.send(peer, answer);
+            outbox.send(peer, answer);
         }
     }
 
@@ -199,17 +214,17 @@ final class ReceiptRouter {
     void forwardRequest(NodeId requester, NodeId target, ReceiptRequest request) {
         boolean hasRoom = links.find(target) != null || !links.isCongested();
         if (hasRoom
-                && parts.roster.present().contains(target)
+                && roster.present().contains(target)
                 && mayRead(requester, request.topic())
                 && mayRead(target, request.topic())) {
             long number = nextNumber();
             forwarded.put(number, new ForwardedRequest(requester, request.number(), target));
-            parts.outbox.send(target, request.routed(number, null));
+            outbox.send(target, request.routed(number, null));
         }
     }
 
     private boolean mayRead(NodeId node, String topic) {
-        return parts.context.config().access(node, topic) != Rights.Access.NONE;
+        return context.config().access(node, topic) != Rights.Access.NONE;
     }
 
     /**
@@ -227,7 +242,7 @@ final class ReceiptRouter {
         }
         ForwardedRequest request = forwarded.get(answer.number());
         if (request != null && request.target().equals(peer) && links.isConnected(request.requester())) {
-            parts.outbox.send(
+            outbox.send(
                     request.requester(),
                     new ReceiptAnswer(
                             request.originalNumber(),

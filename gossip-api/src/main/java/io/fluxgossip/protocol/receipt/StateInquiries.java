@@ -3,7 +3,11 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -59,12 +63,29 @@ final class StateInquiries {
     /** @param isCollector whether the member is also asked for the receipts of all others */
     record Subject(String topic, Inquiry direction, boolean isCollector, NodeId member) {}
 
-    private final ReceiptContext parts;
+    private final CoreContext context;
+    private final Roster roster;
+    private final KnownNodes nodes;
+    private final ConnectionPool links;
+    private final WriteTransfer transfer;
+    private final Agenda agenda;
     private final ReceiptRouter router;
     private final Map<Subject, MemberInquiry> inquiries = new LinkedHashMap<>();
 
-    StateInquiries(ReceiptContext parts, ReceiptRouter router) {
-        this.parts = parts;
+    StateInquiries(
+            CoreContext context,
+            Roster roster,
+            KnownNodes nodes,
+            ConnectionPool links,
+            WriteTransfer transfer,
+            Agenda agenda,
+            ReceiptRouter router) {
+        this.context = context;
+        this.roster = roster;
+        this.nodes = nodes;
+        this.links = links;
+        this.transfer = transfer;
+        this.agenda = agenda;
         this.router = router;
     }
 
@@ -149,7 +170,7 @@ final class StateInquiries {
         private final OpenTopic topic;
         private final StateProof proof;
         private final Map<StatePoll, Phase> polls = new LinkedHashMap<>();
-        private final Agenda.Task retry = parts.agenda.task(this::retry);
+        private final Agenda.Task retry = agenda.task(this::retry);
         private final Runnable checkArrivals = this::checkArrivals;
 
         /** A proof stays unfinished when its polls are closed, and is finished before the next one begins. */
@@ -167,7 +188,7 @@ final class StateInquiries {
             this.member = subject.member();
             this.waits = waits;
             this.topic = waits.open;
-            this.proof = new StateProof(parts.context.self(), topic, subject.direction(), subject.isCollector());
+            this.proof = new StateProof(context.self(), topic, subject.direction(), subject.isCollector());
         }
 
         private Receipt receipt() {
@@ -224,7 +245,7 @@ final class StateInquiries {
                 return;
             }
             retriesSinceProgress = 0;
-            progressMillis = parts.context.nowMillis();
+            progressMillis = context.nowMillis();
             if (isProofRunning && proof.isComplete()) {
                 isProofRunning = false;
                 polls.replaceAll(this::confirm);
@@ -267,8 +288,8 @@ final class StateInquiries {
                     missing.isEmpty()
                             ? Receipt.BEHIND
                             : topic.reasonForLacking(missing.iterator().next(), member));
-            if (retriesSinceProgress > 0 || (!topic.mode().pushes() && parts.links.isConnected(member))) {
-                parts.transfer.fetch(member, topic, missing);
+            if (retriesSinceProgress > 0 || (!topic.mode().pushes() && links.isConnected(member))) {
+                transfer.fetch(member, topic, missing);
             }
             waits.awaitChange(checkArrivals);
             scheduleRetry(0);
@@ -286,8 +307,8 @@ final class StateInquiries {
         /** Sends the request that the proof needs next, or repeats the unanswered one. */
         private void send() {
             if (proof.needsDigest()) {
-                digestAskedMillis = Math.min(digestAskedMillis, parts.context.nowMillis());
-                parts.transfer.compare(member, topic);
+                digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
+                transfer.compare(member, topic);
             } else {
                 (question == null || question.receipt() != Receipt.NO_ANSWER ? newQuestion() : question).send();
             }
@@ -298,10 +319,10 @@ final class StateInquiries {
         private ReceiptRouter.Question newQuestion() {
             Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
             long number = router.nextNumber();
-            int maxBytes = KeyComparison.maxListBytes(parts.context, parts.links.up(member));
+            int maxBytes = KeyComparison.maxListBytes(context, links.up(member));
             ReceiptRequest request = topic.mayRead(member)
                     ? proof.createRequest(number, maxBytes, /* isRetry= */ retriesSinceProgress > 0)
-                    : new ReceiptRequest(number, topic.name(), parts.context.self(), 0);
+                    : new ReceiptRequest(number, topic.name(), context.self(), 0);
             question = router.new Question(member, topic, request, this::onAnswer);
             return question;
         }
@@ -326,8 +347,7 @@ final class StateInquiries {
             }
             if (!topic.mayRead(member)) {
                 awaitMember(Receipt.FORBIDDEN);
-            } else if (!proof.usesWatermarks()
-                    && !parts.nodes.capabilitiesOf(member).comparesKeys()) {
+            } else if (!proof.usesWatermarks() && !nodes.capabilitiesOf(member).comparesKeys()) {
                 proof.switchToWatermarks();
                 restart();
             } else if (proof.isFromAnotherReplica(answer)) {
@@ -345,7 +365,7 @@ final class StateInquiries {
             // If this node is the one that waits, a negative answer only names writes that need not be awaited.
             boolean isMemberBehind = answer.receipt() != Receipt.HELD && !proof.isAwaitingArrivals();
             if ((answer.receipt() == Receipt.HELD && !proof.isAwaitingArrivals()) || proof.isCollecting()) {
-                waitingPolls().forEach(poll -> poll.onProgress(parts.context.nowMillis()));
+                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
             }
             proof.applyAnswer(Objects.requireNonNull(question).request, answer);
             if (isMemberBehind) {
@@ -367,9 +387,8 @@ final class StateInquiries {
         /** Retries with backoff, but not before the usual time for an answer, or for a collector's next round. */
         private void scheduleRetry(long minDelayMillis) {
             int doublings = Math.min(MAX_DOUBLINGS, retriesSinceProgress / RETRIES_PER_DOUBLING);
-            long roundMillis = proof.isCollecting()
-                    ? Inquiry.pauseMillis(parts.roster.present().size())
-                    : 0;
+            long roundMillis =
+                    proof.isCollecting() ? Inquiry.pauseMillis(roster.present().size()) : 0;
             retry.runIn(roundMillis + (Math.max(minDelayMillis, router.answerMillis()) << doublings));
         }
 
@@ -384,8 +403,8 @@ final class StateInquiries {
             long usualDelayMillis =
                     topic.mode().pushes() ? topic.windowMillis(true) : LATE_INTERVALS * topic.intervalMillis();
             boolean isBehind = receipt() == Receipt.BEHIND || receipt() == Receipt.GAP;
-            if (isBehind && parts.context.nowMillis() - progressMillis > usualDelayMillis) {
-                parts.transfer.push(member, topic, proof.writesMissingAtMember());
+            if (isBehind && context.nowMillis() - progressMillis > usualDelayMillis) {
+                transfer.push(member, topic, proof.writesMissingAtMember());
             }
             send();
         }

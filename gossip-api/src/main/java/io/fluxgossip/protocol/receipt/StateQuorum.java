@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.membership.Roster;
@@ -36,6 +37,7 @@ final class StateQuorum implements Wait.Machine {
     }
 
     private final Wait wait;
+    private final CoreContext context;
     private final Roster roster;
     private final TopicWaits topic;
     private final Quorum quorum;
@@ -49,15 +51,23 @@ final class StateQuorum implements Wait.Machine {
     private long askCollectorMillis;
     private int mismatches;
 
-    StateQuorum(Wait wait, TopicWaits topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
+    StateQuorum(
+            Wait wait,
+            TopicWaits topic,
+            @Nullable Set<NodeId> selected,
+            CoreContext context,
+            Roster roster,
+            Tally tally,
+            StateInquiries.StatePoll collection) {
         this.wait = wait;
-        this.roster = wait.parts.roster;
         this.topic = topic;
-        this.quorum = quorum;
         this.selected = selected;
-        poll = wait.parts.states.poll(topic, direction, wait.wake);
-        collection = wait.parts.states.collection(topic, direction, wait.wake);
-        tally = new Tally(wait, topic.open, quorum, poll);
+        this.context = context;
+        this.roster = roster;
+        this.tally = tally;
+        this.collection = collection;
+        this.quorum = tally.quorum;
+        this.poll = tally.poll;
     }
 
     @Override
@@ -67,7 +77,7 @@ final class StateQuorum implements Wait.Machine {
         }
         List<NodeId> members = Tally.select(roster, selected);
         if (phase == Phase.JOINING) {
-            int few = Math.min(Tally.FEW_MEMBERS, wait.parts.context.config().maxLinks());
+            int few = Math.min(Tally.FEW_MEMBERS, context.config().maxLinks());
             boolean needsMany = Math.min(members.size(), quorum.neededOf(members.size())) > few;
             phase = needsMany && !topic.open.replica().holdsEvents() ? Phase.COLLECTING : Phase.ASKING;
         }
@@ -95,13 +105,13 @@ final class StateQuorum implements Wait.Machine {
             askCollectorMillis = wait.now();
             mismatches = 0;
         }
-        if (!wait.isDue(askCollectorMillis)) {
+        if (!wait.isDueElseWakeAt(askCollectorMillis)) {
             return false;
         }
         Receipt receipt = collection.ask(best);
         MemberReceipts result = receipt == Receipt.HELD ? collection.collected() : null;
         if (result != null && result.membersHash() == roster.present().hash()) {
-            result.byNode(Collector.membersAndSelf(wait.parts)).forEach(this::accept);
+            result.byNode(Collector.membersAndSelf(roster, context)).forEach(this::accept);
             return true;
         }
         long pauseMillis = Inquiry.pauseMillis(roster.present().size());
@@ -110,7 +120,7 @@ final class StateQuorum implements Wait.Machine {
         if (result != null && ++mismatches < MAX_MISMATCHES) {
             collection.close();
             askCollectorMillis = wait.now() + pauseMillis;
-        } else if (receipt == Receipt.HELD || receipt.isRefusal() || wait.isDue(lateMillis)) {
+        } else if (receipt == Receipt.HELD || receipt.isRefusal() || wait.isDueElseWakeAt(lateMillis)) {
             topic.collectors.avoid(best, /* wasLate= */ !receipt.isRefusal());
         } else {
             return false;
@@ -123,6 +133,15 @@ final class StateQuorum implements Wait.Machine {
         if (roster.present().contains(member) && (receipt == Receipt.HELD || !quorum.countsWith(receipt))) {
             poll.record(member, receipt);
         }
+    }
+
+    /** Returns whether an alive member is left that has neither confirmed nor refused. */
+    boolean isAwaitingAliveMember() {
+        return phase != Phase.ASKING
+                || roster.present().all().stream()
+                        .filter(roster::isAlive)
+                        .map(poll::answerOf)
+                        .anyMatch(answer -> answer != Receipt.HELD && !answer.isRefusal());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.HashSet;
@@ -37,17 +38,32 @@ final class Tally {
     private final Wait wait;
     private final Roster roster;
     private final OpenTopic topic;
-    private final Quorum quorum;
-    private final Poll poll;
+    private final ConnectionPool links;
+    private final WriteTransfer transfer;
+    private final ReceiptRouter router;
+    final Quorum quorum;
+    final Poll poll;
 
     private List<NodeId> members = List.of();
     private final Set<NodeId> connectedAtStart = new HashSet<>();
     private long presentHash;
     private long lateMillis;
 
-    Tally(Wait wait, OpenTopic topic, Quorum quorum, Poll poll) {
+    Tally(
+            Wait wait,
+            OpenTopic topic,
+            Quorum quorum,
+            Poll poll,
+            Roster roster,
+            ConnectionPool links,
+            WriteTransfer transfer,
+            ReceiptRouter router) {
+        this.links = links;
+        this.transfer = transfer;
+        this.router = router;
+
         this.wait = wait;
-        this.roster = wait.parts.roster;
+        this.roster = roster;
         this.topic = topic;
         this.quorum = quorum;
         this.poll = poll;
@@ -68,7 +84,7 @@ final class Tally {
      */
     WaitStatus count(List<NodeId> counted, int unknown) {
         if (members.isEmpty()) {
-            counted.stream().filter(wait.parts.links::isConnected).forEach(connectedAtStart::add);
+            counted.stream().filter(links::isConnected).forEach(connectedAtStart::add);
         }
         members = counted;
         if (presentHash != roster.present().hash()) {
@@ -103,7 +119,7 @@ final class Tally {
                 .filter(member ->
                         roster.isAlive(member) && !poll.answerOf(member).isRefusal())
                 .count();
-        if (hopeful < needed || wait.isDue(lateMillis)) {
+        if (hopeful < needed || wait.isDueElseWakeAt(lateMillis)) {
             unasked.stream()
                     .collect(Collectors.groupingBy(this::distanceOf, TreeMap::new, Collectors.toList()))
                     .values()
@@ -111,7 +127,7 @@ final class Tally {
                     .flatMap(List::stream)
                     .limit(Math.max(poll.answers.size(), needed + SPARE_MEMBERS - hopeful))
                     .forEach(this::askOneOfFew);
-            lateMillis = wait.now() + topic.windowMillis(true) + wait.parts.router.answerMillis();
+            lateMillis = wait.now() + topic.windowMillis(true) + router.answerMillis();
             wait.wakeAt(lateMillis);
         }
         return false;
@@ -120,7 +136,7 @@ final class Tally {
     /** Without pushes, these few members would be no more likely than the others to receive the writes soon. */
     private void askOneOfFew(NodeId member) {
         if (!topic.mode().pushes() && poll.answers.size() < FEW_MEMBERS) {
-            wait.parts.transfer.compare(member, topic);
+            transfer.compare(member, topic);
         }
         poll.ask(member);
     }
@@ -131,10 +147,10 @@ final class Tally {
                 || !topic.recipients().contains(member)) {
             return Distance.UNLIKELY;
         }
-        if (!wait.parts.links.isConnected(member)) {
+        if (!links.isConnected(member)) {
             return Distance.UNCONNECTED;
         }
-        return wait.parts.links.isKept(member) ? Distance.NEIGHBOUR : Distance.CONNECTED;
+        return links.isKept(member) ? Distance.NEIGHBOUR : Distance.CONNECTED;
     }
 
     /** Returns the answer of a member, or what this node knows of the reason why it has not confirmed. */

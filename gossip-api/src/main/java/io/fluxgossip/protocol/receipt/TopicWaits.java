@@ -2,12 +2,12 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.SetMultimap;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -25,12 +25,12 @@ final class TopicWaits {
     private final Set<Runnable> onNextChange = new LinkedHashSet<>();
 
     /** The tasks that wait for a write, by its origin and timestamp. */
-    private final Map<NodeId, NavigableMap<Long, Set<Runnable>>> onArrival = new TreeMap<>();
+    private final Map<NodeId, SetMultimap<Long, Runnable>> onArrival = new TreeMap<>();
 
-    TopicWaits(ReceiptContext parts, OpenTopic open) {
+    TopicWaits(Agenda agenda, OpenTopic open, CollectorChoice collectors) {
         this.open = open;
-        this.check = parts.agenda.task(this::onChanged);
-        this.collectors = new CollectorChoice(parts, open);
+        this.check = agenda.task(this::onChanged);
+        this.collectors = collectors;
     }
 
     /** Runs a task once, after the replica has applied or refused entries. */
@@ -42,9 +42,8 @@ final class TopicWaits {
     /** Runs a task once, when this node holds a write or its watermark has passed it. */
     void awaitArrival(Version version, Runnable task) {
         onArrival
-                .computeIfAbsent(version.origin(), origin -> new TreeMap<>())
-                .computeIfAbsent(version.timestamp(), timestamp -> new LinkedHashSet<>())
-                .add(task);
+                .computeIfAbsent(version.origin(), origin -> new SetMultimap<>(new TreeMap<>()))
+                .add(version.timestamp(), task);
         open.onNextChange(check::runSoon);
     }
 
@@ -53,27 +52,37 @@ final class TopicWaits {
     }
 
     void cancel(Version version, Runnable task) {
-        onArrival.computeIfPresent(version.origin(), (origin, writes) -> {
-            writes.computeIfPresent(
-                    version.timestamp(), (time, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
-            return writes.isEmpty() ? null : writes;
-        });
+        SetMultimap<Long, Runnable> writes = onArrival.get(version.origin());
+        if (writes != null) {
+            writes.remove(version.timestamp(), task);
+            if (writes.isEmpty()) {
+                onArrival.remove(version.origin());
+            }
+        }
     }
 
     /** Writes beyond the watermark are checked one by one, since a gap or a refusal must not delay later ones. */
     private void onChanged() {
         List<Runnable> due = new ArrayList<>(onNextChange);
         onNextChange.clear();
-        onArrival.forEach((origin, writes) -> writes.headMap(
-                        open.replica().heldWrites().lastTimestampOf(origin), true)
-                .entrySet()
-                .removeIf(
-                        write -> isReached(open, new Version(write.getKey(), origin)) && due.addAll(write.getValue())));
-        onArrival.values().removeIf(Map::isEmpty);
+        onArrival.forEach((origin, writes) -> {
+            for (long timestamp : reachedOf(origin, writes.keys())) {
+                due.addAll(writes.removeAll(timestamp));
+            }
+        });
+        onArrival.values().removeIf(SetMultimap::isEmpty);
         if (!onArrival.isEmpty()) {
             open.onNextChange(check::runSoon);
         }
         due.forEach(Runnable::run);
+    }
+
+    private List<Long> reachedOf(NodeId origin, Set<Long> ascending) {
+        long last = open.replica().heldWrites().lastTimestampOf(origin);
+        return ascending.stream()
+                .takeWhile(timestamp -> timestamp <= last)
+                .filter(timestamp -> isReached(open, new Version(timestamp, origin)))
+                .toList();
     }
 
     /** Whether this node has stored the write, or knows all writes of its history up to it. */

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.WaitStatus;
 import java.util.List;
@@ -31,6 +32,11 @@ final class Wait {
             return List.of();
         }
 
+        /** Returns the topics that a handover has found no other holder for. */
+        default List<String> lastCopies(WaitStatus status) {
+            return List.of();
+        }
+
         /** Returns the time at which the call is late because nothing has happened. */
         default long idleMillis() {
             return Agenda.NEVER;
@@ -51,21 +57,20 @@ final class Wait {
     /** Creates the machine, when the topic is open. */
     @FunctionalInterface
     interface Plan {
-        Machine begin(Wait wait, TopicWaits topic);
+        Machine begin(Machines machines, Wait wait, TopicWaits topic);
     }
 
     private static final Machine TOPIC_NOT_OPEN = () -> WaitStatus.BEHIND;
 
-    final ReceiptParts parts;
     final long call;
     final String topic;
 
     /** Runs the machine at the end of this input. */
     final Runnable wake;
 
-    private final long lateAfterMillis;
-    private final boolean reportsEachChange;
-    private final Plan plan;
+    private final CoreContext context;
+    private final Machines machines;
+    private final Goal goal;
     private Machine machine = TOPIC_NOT_OPEN;
     private long lateMillis;
 
@@ -73,16 +78,15 @@ final class Wait {
 
     private Effect.@Nullable Progress lastReport;
 
-    Wait(ReceiptParts parts, long call, String topic, long lateAfterMillis, boolean reportsEachChange, Plan plan) {
-        this.parts = parts;
+    Wait(CoreContext context, Agenda agenda, Machines machines, long call, Goal goal) {
+        this.context = context;
+        this.machines = machines;
         this.call = call;
-        this.topic = topic;
-        this.lateAfterMillis = lateAfterMillis;
-        this.reportsEachChange = reportsEachChange;
-        this.plan = plan;
-        task = parts.agenda.task(this::run);
+        this.goal = goal;
+        this.topic = goal.topic();
+        task = agenda.task(this::run);
         wake = task::runSoon;
-        lateMillis = parts.context.nowMillis() + lateAfterMillis;
+        lateMillis = context.nowMillis() + goal.lateAfterMillis();
         wake.run();
     }
 
@@ -96,7 +100,7 @@ final class Wait {
     }
 
     long now() {
-        return parts.context.nowMillis();
+        return context.nowMillis();
     }
 
     /** Runs the machine at a time, unless it runs before. */
@@ -104,8 +108,8 @@ final class Wait {
         task.runAt(millis < NEVER_LATE ? millis : Agenda.NEVER);
     }
 
-    /** Returns whether a time has come, and otherwise runs the machine again by then. */
-    boolean isDue(long millis) {
+    /** Returns whether a time has come. If it has not, this also has the machine run again by then. */
+    boolean isDueElseWakeAt(long millis) {
         if (millis > now()) {
             wakeAt(millis);
         }
@@ -113,20 +117,20 @@ final class Wait {
     }
 
     private void run() {
-        if (machine == TOPIC_NOT_OPEN && parts.topics.contains(topic)) {
-            machine = plan.begin(this, parts.waitsOf(parts.topics.get(topic)));
+        if (machine == TOPIC_NOT_OPEN) {
+            machine = machines.of(goal, this).orElse(TOPIC_NOT_OPEN);
         }
         WaitStatus status = machine.advance();
-        boolean isLate = isDue(Math.min(lateMillis, machine.idleMillis()));
+        boolean isLate = isDueElseWakeAt(Math.min(lateMillis, machine.idleMillis()));
         if (isLate) {
-            lateMillis = now() + Math.max(MIN_REPEAT_MILLIS, lateAfterMillis);
+            lateMillis = now() + Math.max(MIN_REPEAT_MILLIS, goal.lateAfterMillis());
             wakeAt(lateMillis);
         }
-        if (isLate || status.isOutcome() || reportsEachChange) {
-            Effect.Progress report =
-                    new Effect.Progress(call, status, isLate, machine.receipts(), machine.notes(status));
+        if (isLate || status.isOutcome() || goal.reportsEachChange()) {
+            Effect.Progress report = new Effect.Progress(
+                    call, status, isLate, machine.receipts(), machine.notes(status), machine.lastCopies(status));
             if (isLate || !report.equals(lastReport)) {
-                parts.context.add(report);
+                context.add(report);
             }
             lastReport = report;
         }

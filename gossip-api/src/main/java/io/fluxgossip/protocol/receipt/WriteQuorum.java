@@ -3,13 +3,14 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,9 @@ final class WriteQuorum implements Wait.Machine {
     /** A number of members that exceeds the size of any cluster. */
     private static final int MORE_THAN_ALL = 1 << 30;
 
-    private final Wait wait;
-    private final TopicWaits topic;
+    private final OpenTopic topic;
+    private final Roster roster;
+    private final Supplier<Poll> statePolls;
     private final Version version;
     private final Quorum quorum;
     private final @Nullable Set<NodeId> selected;
@@ -42,15 +44,23 @@ final class WriteQuorum implements Wait.Machine {
     /** Null unless the key stays unknown. */
     private @Nullable Poll wholeState;
 
-    WriteQuorum(Wait wait, TopicWaits topic, Version version, Quorum quorum, @Nullable Set<NodeId> selected) {
-        this.wait = wait;
+    WriteQuorum(
+            OpenTopic topic,
+            Version version,
+            @Nullable Set<NodeId> selected,
+            Roster roster,
+            Arrival arrival,
+            Tally tally,
+            Supplier<Poll> statePolls) {
         this.topic = topic;
-        this.version = topic.open.replica().heldWrites().afterRestamping(version);
-        this.quorum = quorum;
+        this.version = version;
         this.selected = selected;
-        arrival = new Arrival(wait, topic, this.version);
-        poll = wait.parts.writes.poll(topic.open, this.version, wait.wake);
-        tally = new Tally(wait, topic.open, quorum, poll);
+        this.roster = roster;
+        this.arrival = arrival;
+        this.tally = tally;
+        this.statePolls = statePolls;
+        this.quorum = tally.quorum;
+        this.poll = tally.poll;
     }
 
     @Override
@@ -61,25 +71,27 @@ final class WriteQuorum implements Wait.Machine {
         }
         if (!isHeldHere && arrival.advance() == WaitStatus.MET) {
             isHeldHere = true;
-            if (topic.open.replica().holdsEvents() || TopicWaits.isKeyKnown(topic.open, version)) {
+            if (topic.replica().holdsEvents() || TopicWaits.isKeyKnown(topic, version)) {
                 poll.forget(member -> poll.answerOf(member) != Receipt.HELD);
             } else {
-                wholeState = wait.parts.states.poll(topic, Inquiry.MEMBER_HOLDS_OURS, wait.wake);
+                wholeState = statePolls.get();
             }
         }
         WaitStatus status = tally.count(counted, unknownMembers);
         Poll states = wholeState;
         if (states != null) {
             states.forget(member -> !poll.answers.containsKey(member));
-            List.copyOf(poll.answers.keySet()).stream()
-                    .filter(member -> states.ask(member) == Receipt.HELD)
-                    .forEach(member -> poll.record(member, Receipt.HELD));
+            for (NodeId member : List.copyOf(poll.answers.keySet())) {
+                if (states.ask(member) == Receipt.HELD) {
+                    poll.record(member, Receipt.HELD);
+                }
+            }
         }
         return isHeldHere ? status : WaitStatus.BEHIND;
     }
 
     private @Nullable List<NodeId> chooseMembers() {
-        Roster roster = wait.parts.roster;
+
         boolean needsNoMore = roster.hasKnownAll() || quorum.neededOf(MORE_THAN_ALL) == 0;
         unknownMembers = needsNoMore ? 0 : roster.unknownCount();
         int known = roster.present().size();

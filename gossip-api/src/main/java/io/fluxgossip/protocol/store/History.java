@@ -92,6 +92,15 @@ public final class History {
         return entries.size() == 0 && dormantTombstones.size() == 0;
     }
 
+    boolean showsAnyValue() {
+        for (int position = entries.positionAfter(0); position != Timeline.NONE; position = entries.next(position)) {
+            if (entries.get(position).isShown()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     // Values of an absent owner, and events, that were dropped for lack of room
 
     public boolean hasDroppedValues() {

@@ -10,6 +10,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.MergeResult.Refusal;
@@ -49,7 +50,7 @@ public final class Replica implements Store {
     private final Capacity capacity;
     private final RunMerge merge;
     private final DeltaBuilder deltaBuilder;
-    private boolean sendsOwnWritesOnly;
+    private Role role = Role.MEMBER;
 
     private final ExpectedPeerState expectedPeerState;
 
@@ -163,11 +164,11 @@ public final class Replica implements Store {
 
     /** Returns the builder of deltas with the entries that a peer lacks. */
     public DeltaBuilder deltaBuilder() {
-        if (!sendsOwnWritesOnly) {
+        if (role == Role.MEMBER) {
             return deltaBuilder;
         }
         return new DeltaBuilder(
-                historiesToSend(), origin -> origin.life().equals(writer.life()) ? historyForSending(origin) : null);
+                historiesToSend(), origin -> role.sends(writer, origin) ? historyForSending(origin) : null);
     }
 
     /** Returns a view that computes what a peer with a given digest should hold, to detect divergence. */
@@ -213,21 +214,27 @@ public final class Replica implements Store {
 
     /** Returns those of the {@link #histories} that peers are sent. */
     NavigableMap<NodeId, History> historiesToSend() {
-        if (!sendsOwnWritesOnly) {
+        if (role == Role.MEMBER) {
             return histories();
         }
         NavigableMap<NodeId, History> own = new TreeMap<>(histories());
-        own.keySet().removeIf(origin -> !origin.life().equals(writer.life()));
+        own.keySet().removeIf(origin -> !role.sends(writer, origin));
         return own;
     }
 
-    /** Leaves the writes of other nodes out of all answers and streams, as an observer has to. */
-    public void sendOwnWritesOnly() {
-        sendsOwnWritesOnly = true;
+    /** Limits all answers and streams to the writes that a node with this role sends. */
+    public void setRole(Role newRole) {
+        role = newRole;
     }
 
-    public boolean sendsOwnWritesOnly() {
-        return sendsOwnWritesOnly;
+    public Role role() {
+        return role;
+    }
+
+    /** Returns whether readers see any value that an origin has written. */
+    public boolean showsValueOf(NodeId origin) {
+        History history = histories().get(origin);
+        return history != null && history.showsAnyValue();
     }
 
     /** Removes a write without a trace, and returns the update if it was held as an entry. */

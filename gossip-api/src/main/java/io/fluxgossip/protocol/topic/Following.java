@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes from the replica of an observer what the members do not hold, since members take nothing from it: all of a
@@ -37,14 +38,8 @@ public final class Following {
     private final CoreContext context;
     private final OpenTopic topic;
 
-    /** The origins that all compared members lack, each with the highest of their watermarks. */
-    private Digest lacked = Digest.EMPTY;
-
-    /** The digest of this node when the doubt began. Later writes may have overtaken the answers. */
-    private Digest doubted = Digest.EMPTY;
-
-    private final Map<NodeId, Integer> comparisons = new HashMap<>();
-    private long doubtEndMillis;
+    /** The latest doubt, also if it is settled: the next one begins only after its time. */
+    private @Nullable Doubt doubt;
 
     /** The origins that each digest in a row has lacked, with the time of the first of these digests. */
     private final Map<NodeId, Long> lackedSinceMillis = new HashMap<>();
@@ -61,29 +56,71 @@ public final class Following {
      */
     public List<NodeId> onDigest(NodeId member, Digest theirs, List<NodeId> holders) {
         Digest ahead = doubtfulOrigins(theirs, holders);
-        boolean isNewDoubt = context.nowMillis() >= doubtEndMillis && !ahead.isEmpty();
+        boolean isNewDoubt = !ahead.isEmpty() && (doubt == null || context.nowMillis() >= doubt.endMillis);
         if (isNewDoubt) {
-            doubtEndMillis = context.nowMillis() + DOUBT_MILLIS;
-            comparisons.clear();
-            lacked = ahead;
-            doubted = topic.replica().digest();
+            doubt = new Doubt(ahead, topic.replica().digest(), context.nowMillis() + DOUBT_MILLIS);
         }
-        NavigableMap<NodeId, Long> common = new TreeMap<>();
-        lacked.where((origin, watermark) ->
-                        ahead.watermarks().containsKey(origin) && ahead.watermark(origin) < doubted.watermark(origin))
-                .watermarks()
-                .forEach((origin, watermark) -> common.put(origin, Math.max(watermark, ahead.watermark(origin))));
-        lacked = new Digest(common);
-        if (lacked.isEmpty()) {
+        Doubt current = doubt;
+        if (current == null || current.isSettled()) {
             return List.of();
         }
-        int count = comparisons.merge(member, 1, Integer::sum);
-        if (holders.stream().allMatch(holder -> comparisons.getOrDefault(holder, 0) >= COMPARISONS)) {
-            common.forEach((origin, watermark) -> report(topic.replica().rewind(origin, watermark)));
+        current.narrow(member, ahead);
+        if (current.isConfirmed(holders)) {
+            current.settle().watermarks().forEach((origin, watermark) -> report(topic.rewind(origin, watermark)));
+        }
+        if (current.isSettled()) {
+            return List.of();
+        }
+        if (isNewDoubt) {
+            return holders;
+        }
+        return current.isConfirmed(List.of(member)) ? List.of() : List.of(member);
+    }
+
+    /** The suspicion that no member holds some of the writes that this node holds. */
+    private static final class Doubt {
+
+        /** The digest of this node when the doubt began. Later writes may have overtaken the answers. */
+        private final Digest doubted;
+
+        private final long endMillis;
+        private final Map<NodeId, Integer> comparisons = new HashMap<>();
+
+        /** The origins that all compared members lack, each with the highest of their watermarks. */
+        private Digest lacked;
+
+        Doubt(Digest lacked, Digest doubted, long endMillis) {
+            this.lacked = lacked;
+            this.doubted = doubted;
+            this.endMillis = endMillis;
+        }
+
+        /** Counts a comparison, and keeps only the writes that this member lacks as well. */
+        void narrow(NodeId member, Digest lackedByMember) {
+            comparisons.merge(member, 1, Integer::sum);
+            NavigableMap<NodeId, Long> common = new TreeMap<>();
+            lackedByMember.watermarks().forEach((origin, watermark) -> {
+                if (lacked.watermarks().containsKey(origin) && watermark < doubted.watermark(origin)) {
+                    common.put(origin, Math.max(watermark, lacked.watermark(origin)));
+                }
+            });
+            lacked = new Digest(common);
+        }
+
+        boolean isConfirmed(List<NodeId> holders) {
+            return holders.stream().allMatch(holder -> comparisons.getOrDefault(holder, 0) >= COMPARISONS);
+        }
+
+        /** Ends the doubt, and returns the watermarks to which the histories are cut back. */
+        Digest settle() {
+            Digest result = lacked;
             lacked = Digest.EMPTY;
-            return List.of();
+            return result;
         }
-        return isNewDoubt ? holders : count < COMPARISONS ? List.of(member) : List.of();
+
+        boolean isSettled() {
+            return lacked.isEmpty();
+        }
     }
 
     /** Returns the watermarks in which a member is behind this node, unless it may still get those writes. */
@@ -93,8 +130,8 @@ public final class Following {
         long now = context.nowMillis();
         long waitMillis = holders.size() < topic.recipients().size() ? UNCONNECTED_MILLIS : CONNECTED_MILLIS;
         lackedSinceMillis.keySet().retainAll(ahead.watermarks().keySet());
-        return ahead.where(
-                (origin, watermark) -> now - lackedSinceMillis.computeIfAbsent(origin, first -> now) >= waitMillis);
+        ahead.watermarks().keySet().forEach(origin -> lackedSinceMillis.putIfAbsent(origin, now));
+        return ahead.where((origin, watermark) -> now - lackedSinceMillis.getOrDefault(origin, now) >= waitMillis);
     }
 
     /** Whether a writer has the topic open and is not compared, so that the members may still get its writes. */

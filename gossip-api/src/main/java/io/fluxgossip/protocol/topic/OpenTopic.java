@@ -30,12 +30,10 @@ import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +48,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>the {@link JournalCursor} of a durable topic tracks what must be stored.
  * </ul>
  *
- * <p>An event topic has {@link KeptEvents} instead of these four. The class also checks the rights of peers,
- * tracks which members receive the topic, and builds the requests with which exchanges compare it. A
- * <i>fingerprint</i> is a pair of hashes: one of the watermarks, and one of the state, that is, of the last write
- * to each key.
+ * <p>An event topic has {@link KeptEvents} instead of these four. The class also checks the rights of peers, and builds
+ * the requests with which exchanges compare it. A <i>fingerprint</i> is a pair of hashes: one of the watermarks, and
+ * one of the state, that is, of the last write to each key.
  */
 public final class OpenTopic {
 
@@ -63,11 +60,7 @@ public final class OpenTopic {
     private final CoreContext context;
     private final Peers peers;
 
-    /** The members that receive updates: {@link #peers} without observers and {@link #excludedPeers}. */
-    private final Peers recipients;
-
-    /** The members that may not read the topic, or have reported that they do not have it open. */
-    private final Set<NodeId> excludedPeers = new HashSet<>();
+    private final Holders holders;
 
     private final TopicConfig config;
     private final Replica replica;
@@ -126,9 +119,7 @@ public final class OpenTopic {
         this.following = new Following(context, this);
         this.mode = config.mode();
         this.peers = peers;
-        this.recipients = new Peers(context.self());
-        excludeUnauthorized(peers.all());
-        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
+        this.holders = new Holders(context, peers, context.config().isOpenToAll() ? any -> true : this::mayRead);
         replica.setMembers(new Members());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
@@ -231,9 +222,7 @@ public final class OpenTopic {
         if (config.isDurable() && !peers.observers().containsAll(peers.arrived())) {
             tombstones.assumeMissedDeletes();
         }
-        excludedPeers.removeAll(peers.departed());
-        excludeUnauthorized(peers.arrived());
-        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
+        holders.onMembersChanged();
         replica.onMembersChanged(peers.arrived(), peers.departed());
         replica.capacity().setPeerCount(peers.size());
         peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
@@ -269,12 +258,6 @@ public final class OpenTopic {
         return isOriginAbsent(run.origin()) ? run.orphaned() : run;
     }
 
-    private void excludeUnauthorized(List<NodeId> members) {
-        if (!context.config().isOpenToAll()) {
-            members.stream().filter(member -> !mayRead(member)).forEach(excludedPeers::add);
-        }
-    }
-
     /** Whether a peer may receive entries of this topic. */
     public boolean mayRead(NodeId peer) {
         return context.config().access(peer, name()) != Access.NONE;
@@ -285,34 +268,28 @@ public final class OpenTopic {
         return context.config().access(peer, name()) == Access.WRITE;
     }
 
-    /** Returns the members that receive updates: those that may read the topic and are not known to have it closed. */
+    /** Returns {@link Holders#recipients}. */
     public Peers recipients() {
-        return recipients;
+        return holders.recipients();
     }
 
-    /** Returns the observers that may read the topic and are not known to have it closed. */
-    public List<NodeId> observers() {
-        List<NodeId> all = peers.observers();
-        return all.isEmpty()
-                ? all
-                : all.stream()
-                        .filter(observer -> !excludedPeers.contains(observer))
-                        .toList();
+    /** Returns the part that knows which members have the topic open. */
+    public Holders holders() {
+        return holders;
     }
 
     /**
-     * Records whether a peer has this topic open, and returns whether that has changed. A peer that opens a durable
+     * Records whether a peer has this topic open, and returns whether that was news. A peer that opens a durable
      * topic may restore entries whose deletes it has missed.
      */
     public boolean setOpenAtPeer(NodeId peer, boolean isOpen) {
-        boolean hasChanged = isOpen ? excludedPeers.remove(peer) : peers.contains(peer) && excludedPeers.add(peer);
-        if (!hasChanged) {
+        boolean hadItClosed = holders.lacks(peer);
+        if (!holders.set(peer, isOpen)) {
             return false;
         }
-        recipients.setSubsetOf(peers.withoutObservers(), excludedPeers);
         if (!isOpen) {
             agreement.onClosedAtPeer(peer);
-        } else if (config.isDurable() && !peers.observers().contains(peer)) {
+        } else if (hadItClosed && config.isDurable() && !peers.observers().contains(peer)) {
             tombstones.assumeMissedDeletes();
         }
         return true;
@@ -369,6 +346,11 @@ public final class OpenTopic {
     /** Returns the part that removes from an observer what the members do not hold. */
     public Following following() {
         return following;
+    }
+
+    /** Removes the writes of an origin after a watermark, and returns the updates. */
+    List<Update> rewind(NodeId origin, long watermark) {
+        return events == null ? replica.rewind(origin, watermark) : events.discardHistory(origin);
     }
 
     /** Returns the part that restores the values of owners that have returned. */
@@ -454,6 +436,11 @@ public final class OpenTopic {
         boolean hasChanged = members != unreachedCount;
         unreachedCount = members;
         return hasChanged;
+    }
+
+    /** Returns whether pushes reach all holders unless a message is lost. */
+    public boolean arePushesEnough() {
+        return mode.pushes() && unreachedCount == 0 && !(dissemination() instanceof Dissemination.Rumor);
     }
 
     // Changes

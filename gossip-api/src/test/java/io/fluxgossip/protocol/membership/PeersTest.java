@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -74,9 +73,10 @@ class PeersTest {
     void followingViewOmitsExcludedPeers() {
         peers.set(view("a", "b", "d"), 0);
         Peers readers = new Peers(SELF);
-        readers.setSubsetOf(peers, Set.of());
+        readers.setTo(peers.all());
         assertThat(readers.all()).isEqualTo(peers.all());
-        readers.setSubsetOf(peers, Set.of(MembershipFixture.id("a")));
+        readers.setTo(
+                peers.all().stream().filter(peer -> !peer.name().equals("a")).toList());
         assertThat(readers.all()).isEqualTo(ids("b"));
     }
 }

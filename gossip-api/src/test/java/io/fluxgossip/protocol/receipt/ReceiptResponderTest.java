@@ -98,7 +98,7 @@ class ReceiptResponderTest {
     }
 
     private Effect progress(Message.Push push, WaitStatus status, Receipt receipt) {
-        return new Effect.Progress(end(push), status, false, Map.of(cores.b, receipt), List.of());
+        return new Effect.Progress(end(push), status, false, Map.of(cores.b, receipt), List.of(), List.of());
     }
 
     private static <T> T sent(List<Effect> effects, Class<T> type) {

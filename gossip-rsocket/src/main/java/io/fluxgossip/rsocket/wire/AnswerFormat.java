@@ -26,6 +26,8 @@ final class AnswerFormat {
 
     private static final int TOPICS = 6 << Tags.SHIFT | Tags.LENGTH;
 
+    private static final int NOT_OPEN = 7 << Tags.SHIFT | Tags.LENGTH;
+
     private AnswerFormat() {}
 
     static void write(Answer answer, FieldWriter out) {
@@ -40,6 +42,9 @@ final class AnswerFormat {
         if (answer.topics() != null) {
             out.nested(TOPICS, answer.topics(), TopicListFormat::write);
         }
+        for (String topic : answer.notOpen()) {
+            out.text(NOT_OPEN, topic);
+        }
     }
 
     static Answer read(FieldReader in) {
@@ -49,6 +54,7 @@ final class AnswerFormat {
         long clockMillis = 0;
         List<Long> parts = List.of();
         TopicList topics = null;
+        List<String> notOpen = new ArrayList<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case RESPONSES -> responses.add(in.nested(DigestResponseFormat::read));
@@ -57,6 +63,7 @@ final class AnswerFormat {
                 case CLOCK -> clockMillis = in.number("time of a clock");
                 case PARTS -> parts = PackedNumbers.readWords("parts of a summary", in);
                 case TOPICS -> topics = in.nested(TopicListFormat::read);
+                case NOT_OPEN -> notOpen.add(in.topic());
                 default -> in.skip(tag);
             }
         }
@@ -66,6 +73,7 @@ final class AnswerFormat {
                 parts,
                 memberUpdates == null ? PiggybackedUpdates.NONE : memberUpdates,
                 clockMillis,
-                topics);
+                topics,
+                notOpen);
     }
 }

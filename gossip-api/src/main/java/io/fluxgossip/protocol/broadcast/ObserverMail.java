@@ -1,0 +1,48 @@
+package io.fluxgossip.protocol.broadcast;
+
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeId;
+import java.util.List;
+
+/** The strategy of an observer: it pushes its own writes to all holders at once, in any mode, and forwards nothing. */
+final class ObserverMail extends Strategy {
+
+    /** The strategy of the members. The observer keeps the connections that it would keep as one of them. */
+    private final Strategy ofMembers;
+
+    ObserverMail(Strategy ofMembers) {
+        super(ofMembers.context, ofMembers.peers, ofMembers.topic, ofMembers.targets, ofMembers.pulls);
+        this.ofMembers = ofMembers;
+    }
+
+    @Override
+    boolean pushesIn(Mode mode) {
+        return true;
+    }
+
+    @Override
+    void onLocalWrite(long oldWatermark, int changes) {
+        peers.all().forEach(member -> targets.resend(member, topic, topic.writer(), oldWatermark));
+    }
+
+    @Override
+    void onSegmentReceived(NodeId origin, long oldWatermark, int changes, RunSource source) {}
+
+    @Override
+    void announceTrailing(NodeId origin, NodeId from) {}
+
+    @Override
+    boolean announcesRemoteWrites() {
+        return false;
+    }
+
+    @Override
+    List<NodeId> requiredPeers() {
+        return ofMembers.requiredPeers();
+    }
+
+    @Override
+    void onMembersChanged() {
+        ofMembers.onMembersChanged();
+    }
+}

@@ -1,0 +1,32 @@
+package io.fluxgossip.protocol.context;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.Run;
+import java.util.List;
+
+/** The part that a node plays in its cluster. It decides whose writes the node passes on. */
+public enum Role {
+    /** Sends all that it holds. */
+    MEMBER,
+
+    /** Sends only its own writes, so that it cannot bring back what the members have removed. */
+    OBSERVER;
+
+    /** Returns whether a node with this role is a source of the writes of an origin. Senders and receivers check it. */
+    public boolean sends(NodeId node, NodeId origin) {
+        return this == MEMBER || origin.life().equals(node.life());
+    }
+
+    /**
+     * Returns what counts of the segments that a node with this role has sent. Observers of earlier versions also send
+     * the writes of others, and how far they have purged deletes.
+     */
+    public List<Run> accepted(NodeId node, List<Run> segments) {
+        return this == MEMBER
+                ? segments
+                : segments.stream()
+                        .filter(run -> sends(node, run.origin()) && !run.isEnd())
+                        .map(Run::alone)
+                        .toList();
+    }
+}

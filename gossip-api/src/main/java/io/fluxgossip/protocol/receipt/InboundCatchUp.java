@@ -1,0 +1,75 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.membership.Roster;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/** The {@link CatchUp} in which this node receives what its peers held after the start, for {@link Readiness}. */
+final class InboundCatchUp extends CatchUp {
+
+    InboundCatchUp(Wait wait, TopicWaits waits, Roster roster, WriteTransfer transfer, Poll keys) {
+        super(wait, waits, roster, transfer, keys);
+    }
+
+    @Override
+    void advance(List<NodeId> required, boolean mayAsk) {
+        super.advance(required, mayAsk);
+        if (mayAsk) {
+            waits.awaitChange(wait.wake);
+        }
+    }
+
+    /** Only a fingerprint shows that this node has refused entries. */
+    @Override
+    boolean isConclusive(PeerState state) {
+        return state.askedMillis() >= startMillis
+                && (state.comparedFingerprint() != null || !replica.hasRefusedWrites());
+    }
+
+    @Override
+    boolean isCovered(NodeId peer, PeerState state) {
+        return state.showsNoDifference()
+                || replica.originsBehind(Objects.requireNonNull(state.digest())).isEmpty();
+    }
+
+    /** Expired events are not waited for, and neither are refused entries that this node may do without. */
+    @Override
+    boolean needsComparison(PeerState state) {
+        return !replica.holdsEvents()
+                && !replica.hasRefusedWrites()
+                && (!state.isProvenBy(replica) || topic.droppedValues().areDue());
+    }
+
+    @Override
+    boolean exceedsLimits(PeerState state) {
+        return !topic.config().isPartial() && state.exceedsLimitsOf(replica);
+    }
+
+    @Override
+    boolean isFinal(Receipt receipt) {
+        return receipt == Receipt.HELD || receipt.isRefusal();
+    }
+
+    @Override
+    long pauseMillis(int earlierAnswers) {
+        return RETRY_MILLIS;
+    }
+
+    /** Returns when a present peer was last asked whose digest is still not covered; empty if there is none. */
+    OptionalLong lastSeenBehindMillis() {
+        return behind().filter(peer -> roster.present().contains(peer.getKey()))
+                .mapToLong(peer -> peer.getValue().askedMillis())
+                .max();
+    }
+
+    /** Returns the peers that hold more than the limits of this node allow. */
+    List<NodeId> tooLarge() {
+        return behind().filter(peer -> exceedsLimits(peer.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}
