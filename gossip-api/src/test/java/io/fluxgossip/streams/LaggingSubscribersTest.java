@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +155,30 @@ class LaggingSubscribersTest {
             });
             assertThat(seen).containsExactly(false);
             assertThat(topic.get("k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void stalledWatchersLeaveTheOrderOfAReaderOfAnotherTopic() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> watched = cluster.topics(TestNodes.SPEC).get(0);
+            Topic<String, String> read = cluster.node("n1").topic(TopicSpec.of("read", Codec.utf8(), Codec.utf8()));
+            IntStream.range(0, 1_000)
+                    .forEach(key ->
+                            watched.changes(Watch.keys("k" + key).updatesOnly()).subscribe(new Replayer<>()));
+            List<Integer> order = new ArrayList<>();
+            read.changes(Watch.<String>all().updatesOnly())
+                    .subscribe(change -> order.add(Integer.valueOf(((Change.Put<String, String>) change).key())));
+
+            for (int i = 1; i <= 20_000; i++) {
+                watched.put("k" + i % 1_000, "v").subscribe();
+                read.put(String.valueOf(i), "v").subscribe();
+                if (i % 50 == 0) {
+                    cluster.advance(Duration.ofMillis(1));
+                }
+            }
+
+            assertThat(order).hasSize(20_000).isSorted();
         }
     }
 }

@@ -12,6 +12,7 @@ import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -127,5 +128,19 @@ class WriteOrderTest {
                 topic.update("b", old -> Objects.requireNonNull(old) + "2")));
 
         assertThat(topic.snapshot()).containsEntry("a", "12").containsEntry("b", "12");
+    }
+
+    @Test
+    void writeThatWaitsForAnUpdateIsOvertakenByNoOtherCall() {
+        becomeReady();
+
+        writeWhileBusy(Stream.of(
+                append(0),
+                topic.remove("k"),
+                topic.putAll(Map.of("k", "last")),
+                topic.put("other", "v"),
+                topic.leave()));
+
+        assertThat(topic.snapshot()).containsEntry("k", "last").containsKey("other");
     }
 }

@@ -43,7 +43,7 @@ public final class ReadyGate {
 
     private final OneTimeSignal opened = new OneTimeSignal();
     private final AtomicBoolean isAwaited = new AtomicBoolean();
-    private final AtomicBoolean holdsWrites = new AtomicBoolean(true);
+    private final AtomicBoolean delaysWrites = new AtomicBoolean(true);
     private final Disposable.Swap readiness = Disposables.swap();
     private final OrderedGate writes;
     private final WaitingCalls.Account waitingWrites;
@@ -56,7 +56,7 @@ public final class ReadyGate {
         this.health = health;
         this.waitingWrites = loop.parkedCalls().newAccount("topic '" + topic + "'");
         this.writes = new OrderedGate(loop.delivery(), () -> {});
-        writes.hold();
+        writes.close();
     }
 
     /**
@@ -91,8 +91,8 @@ public final class ReadyGate {
     }
 
     private void releaseWrites() {
-        if (holdsWrites.getAndSet(false)) {
-            writes.release();
+        if (delaysWrites.getAndSet(false)) {
+            writes.open();
         }
     }
 
@@ -119,10 +119,10 @@ public final class ReadyGate {
             queryMembersUnlessOpen();
             Thread caller = Thread.currentThread();
             // In a simulated cluster the caller drives the virtual time, so blocking on the result would never end.
-            if (writes.holdsBack(caller) && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-                time.runUntil(() -> !writes.holdsBack(caller) || loop.isClosed(), MAX_WAIT);
+            if (writes.delays(caller) && loop.timers() instanceof SteppedTime time && time.isStanding()) {
+                time.runUntil(() -> !writes.delays(caller) || loop.isClosed(), MAX_WAIT);
             }
-            if (isOpen && !writes.holdsBack(caller)) {
+            if (isOpen && !writes.delays(caller)) {
                 return write;
             }
             return writes.inTurn(

@@ -386,7 +386,7 @@ public final class Loop {
      * the loop is busy, the call is queued, within the limit of {@link WaitingCalls}.
      */
     public <T> Mono<T> call(Callable<T> work) {
-        return callUpdate(withStatusCheck(work), callsOfNode, 1);
+        return callUpdate(withStatusCheck(work), null, callsOfNode, 1);
     }
 
     /**
@@ -395,8 +395,9 @@ public final class Loop {
      * @param permits the share of the {@link WaitingCalls} limit that the call holds while it waits; 0 for a
      *     step of work that was accepted earlier, which is never refused or delayed
      */
-    public <T> Mono<T> callUpdate(Callable<T> work, WaitingCalls.Account account, int permits) {
-        return Mono.create(sink -> start(new Call<>(work, sink, account, permits, /* isWait= */ false)));
+    public <T> Mono<T> callUpdate(
+            Callable<T> work, @Nullable CallSequence ofTopic, WaitingCalls.Account account, int permits) {
+        return Mono.create(sink -> start(new Call<>(work, sink, account, permits, /* isWait= */ false), ofTopic));
     }
 
     /**
@@ -404,10 +405,11 @@ public final class Loop {
      * {@link #delivery()}.
      */
     public <T> Mono<T> callForSubscriber(Callable<T> work) {
-        return Mono.create(sink -> start(new Call<>(withStatusCheck(work), sink, callsOfNode, 0, /* isWait= */ true)));
+        return Mono.create(
+                sink -> start(new Call<>(withStatusCheck(work), sink, callsOfNode, 0, /* isWait= */ true), null));
     }
 
-    private void start(Call<?> call) {
+    private void start(Call<?> call, @Nullable CallSequence ofTopic) {
         serialLoop.reserveStack();
         if (!serialLoop.tryRunDirectly(call)) {
             call.admission = call.account.acquire(call.permits, mayBlock);
@@ -415,7 +417,7 @@ public final class Loop {
                 call.sink.error(call.account.overloadError());
                 return;
             }
-            serialLoop.runReserved(call);
+            serialLoop.runReserved(call, ofTopic);
         }
         if (call.steps.incrementAndGet() == Call.READY) {
             delivery.emitOnCaller(call);

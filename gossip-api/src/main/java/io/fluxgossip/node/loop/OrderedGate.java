@@ -10,9 +10,9 @@ import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Holds calls back, and later starts them in their order, one after the other on one thread. The gate is
- * open while it has no <i>holds</i>. A call passes an open gate at once, unless earlier calls of its thread have not
- * been started yet. Safe for any thread.
+ * Delays calls, and later starts them in their order, one after the other on one thread. The gate is open unless it was
+ * closed more often than opened. A call passes an open gate at once, unless earlier calls of its thread have not been
+ * started yet. Safe for any thread.
  */
 public final class OrderedGate {
 
@@ -27,7 +27,7 @@ public final class OrderedGate {
     /** The number of calls of each thread that wait or are being started. */
     private final Map<Thread, Integer> countByCaller = new HashMap<>();
 
-    private int holds;
+    private int closures;
 
     /** Whether a task for starting the waiting calls is scheduled or running. */
     private boolean isStarting;
@@ -48,19 +48,19 @@ public final class OrderedGate {
         return isIdle;
     }
 
-    /** Closes the gate until {@link #release} is called as often. */
-    public synchronized void hold() {
-        holds++;
+    /** Closes the gate until {@link #open} is called as often. */
+    public synchronized void close() {
+        closures++;
         isIdle = false;
     }
 
-    public void release() {
+    public void open() {
         boolean needsStart;
         synchronized (this) {
-            holds--;
-            needsStart = holds == 0 && !isStarting && !waiting.isEmpty();
+            closures--;
+            needsStart = closures == 0 && !isStarting && !waiting.isEmpty();
             isStarting |= needsStart;
-            isIdle = holds == 0 && !isStarting;
+            isIdle = closures == 0 && !isStarting;
         }
         if (needsStart) {
             threads.schedule(this::startWaitingCalls);
@@ -70,12 +70,12 @@ public final class OrderedGate {
     }
 
     /** Returns whether a call of this caller has to wait. */
-    public boolean holdsBack(Thread caller) {
+    public boolean delays(Thread caller) {
         if (isIdle) {
             return false;
         }
         synchronized (this) {
-            return holds > 0
+            return closures > 0
                     || (countByCaller.containsKey(caller)
                             && !Thread.currentThread().equals(starter));
         }
@@ -83,7 +83,7 @@ public final class OrderedGate {
 
     /**
      * Returns a call that is subscribed to when it has its turn. Its result is emitted by another task, so that a
-     * caller who blocks there delays no other call.
+     * caller that blocks there delays no other call.
      *
      * @param limit bounds the wait, for example in time
      */
@@ -99,7 +99,7 @@ public final class OrderedGate {
     }
 
     private synchronized boolean tryEnqueue(MonoSink<Void> call, Thread caller) {
-        if (!holdsBack(caller)) {
+        if (!delays(caller)) {
             return false;
         }
         waiting.put(call, caller);
@@ -132,10 +132,10 @@ public final class OrderedGate {
 
     /** Removes the first waiting call. If there is none, or the gate has closed again, it ends the task instead. */
     private synchronized Map.@Nullable Entry<MonoSink<Void>, Thread> takeNext() {
-        if (holds > 0 || waiting.isEmpty()) {
+        if (closures > 0 || waiting.isEmpty()) {
             isStarting = false;
             starter = null;
-            isIdle = holds == 0;
+            isIdle = closures == 0;
             return null;
         }
         starter = Thread.currentThread();

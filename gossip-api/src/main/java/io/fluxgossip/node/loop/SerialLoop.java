@@ -55,6 +55,19 @@ final class SerialLoop {
     /** The tasks of {@link Lane#BACKGROUND}, which the backpressure of each connection bounds. */
     private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
 
+    /** The calls that overtake a long {@link #queue}, so that a flood of one topic does not delay the others. */
+    private final Queue<Runnable> overtaking = new ConcurrentLinkedQueue<>();
+
+    /** Number of further calls that may overtake. Each task from the queue adds one, so the queue never starves. */
+    private final AtomicInteger overtakesLeft = new AtomicInteger(MAX_TASKS_PER_ROUND);
+
+    @SuppressWarnings("ThreadLocalUsage") // A thread has a sequence for each node.
+    private final ThreadLocal<CallSequence> sequenceOfThread = ThreadLocal.withInitial(() -> {
+        CallSequence sequence = new CallSequence();
+        sequence.begin();
+        return sequence;
+    });
+
     /** The lane whose round it is, or was last. Used by the thread that runs the loop. */
     private Lane currentLane = Lane.BACKGROUND;
 
@@ -101,16 +114,44 @@ final class SerialLoop {
 
     void run(Lane lane, Runnable task) {
         reserveStack();
-        submit(queueOf(lane), task);
+        if (lane == Lane.CALLS) {
+            runReserved(task, null);
+        } else {
+            submit(background, task);
+        }
     }
 
     private Queue<Runnable> queueOf(Lane lane) {
         return lane == Lane.CALLS ? queue : background;
     }
 
-    /** Runs a task like {@link #run}, for a caller that has just called {@link #reserveStack()}. */
-    void runReserved(Runnable task) {
-        submit(queue, task);
+    /**
+     * Runs a task of {@link Lane#CALLS}, for a caller that has just called {@link #reserveStack()}.
+     *
+     * @param ofTopic null for a task that must not overtake any other
+     */
+    void runReserved(Runnable task, @Nullable CallSequence ofTopic) {
+        CallSequence ofThread = sequenceOfThread.get();
+        boolean mayOvertake = ofTopic != null && ofTopic.mayOvertake() && ofThread.mayOvertake();
+        if (mayOvertake && pendingTasks.get() > MAX_TASKS_PER_ROUND && overtakesLeft.get() > 0) {
+            overtakesLeft.decrementAndGet();
+            submit(overtaking, task);
+            return;
+        }
+        ofThread.onQueued();
+        if (ofTopic != null) {
+            ofTopic.onQueued();
+        }
+        submit(queue, () -> {
+            ofThread.onDequeued();
+            if (ofTopic != null) {
+                ofTopic.onDequeued();
+            }
+            if (overtakesLeft.get() < MAX_TASKS_PER_ROUND) {
+                overtakesLeft.incrementAndGet();
+            }
+            task.run();
+        });
     }
 
     /** Runs a task like {@link #run}, but before the tasks that are queued. For threads of the transport. */
@@ -145,7 +186,9 @@ final class SerialLoop {
      * queue. That task may be an earlier one of this thread, so it must not be overtaken.
      */
     private boolean tryEnter() {
-        for (int attempt = 0; attempt < SPINS && queue.isEmpty() && !isRunByCurrentThread(); attempt++) {
+        for (int attempt = 0;
+                attempt < SPINS && queue.isEmpty() && overtaking.isEmpty() && !isRunByCurrentThread();
+                attempt++) {
             if (pendingTasks.get() == 0 && pendingTasks.compareAndSet(0, 1)) {
                 return true;
             }
@@ -230,6 +273,14 @@ final class SerialLoop {
                 currentLane = other;
             }
             tasksLeftInRound = queue.isEmpty() || background.isEmpty() ? 1 : sizeOfRound(queueOf(currentLane));
+        }
+        if (queueOf(currentLane).isEmpty()) {
+            tasksLeftInRound = 0;
+            return overtaking.remove();
+        }
+        // This is checked last, since an overtaking call may precede the task that was just found.
+        if (!overtaking.isEmpty()) {
+            return overtaking.remove();
         }
         tasksLeftInRound--;
         return queueOf(currentLane).remove();

@@ -16,6 +16,7 @@ import reactor.core.publisher.Mono;
  *       of results is what frees permits. Other callers get none until the credit is repaid.
  *   <li>A call of a topic that has few calls waiting uses a small reserve, so only the flooded topics are refused.
  *   <li>The caller blocks if its thread may.
+ *   <li>While other callers are blocked, the call gets a small credit, so that it does not fail because of them.
  *   <li>The call fails with an {@link OverloadedException}.
  * </ol>
  */
@@ -59,8 +60,8 @@ public final class WaitingCalls {
         }
 
         /** The debt grows only if results lead to more or larger calls than they end, and is bounded as well. */
-        boolean tryAcquireOnCredit(int permits) {
-            if (availablePermits() - permits < -MAX_PERMITS) {
+        boolean tryAcquireOnCredit(int permits, int maxDebt) {
+            if (availablePermits() - permits < -maxDebt) {
                 return false;
             }
             reducePermits(permits);
@@ -123,7 +124,7 @@ public final class WaitingCalls {
         private Admission admitAtLimit(int permits, BooleanSupplier mayBlock) {
             int[] credits = CREDITS.get();
             boolean followsResult = credits[0] > 0;
-            if (followsResult && free.tryAcquireOnCredit(permits)) {
+            if (followsResult && free.tryAcquireOnCredit(permits, MAX_PERMITS)) {
                 credits[0]--;
                 return Admission.REGULAR;
             }
@@ -131,7 +132,12 @@ public final class WaitingCalls {
                 freeReserve.addAndGet(-permits);
                 return Admission.FROM_RESERVE;
             }
-            return !followsResult && mayBlock.getAsBoolean() ? await(permits) : Admission.REFUSED;
+            if (!followsResult && mayBlock.getAsBoolean()) {
+                return await(permits);
+            }
+            return free.hasQueuedThreads() && free.tryAcquireOnCredit(permits, RESERVED_PERMITS)
+                    ? Admission.REGULAR
+                    : Admission.REFUSED;
         }
 
         private Admission await(int permits) {

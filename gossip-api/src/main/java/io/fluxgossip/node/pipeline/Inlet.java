@@ -2,9 +2,11 @@ package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.node.loop.CallSequence;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
@@ -48,12 +50,20 @@ public final class Inlet {
 
     private final WaitingCalls.Account callsAwaitingLoop;
     private final WaitingCalls.Account callsAwaitingOpening;
-    private final KeyOrder keyOrder;
+    private final CallOrder order;
+    private final CallSequence sequence = new CallSequence();
 
-    /** Holds calls back until the topic has been read from its journal. */
+    /** Delays calls until the topic has been read from its journal. */
     private final OrderedGate opening;
 
-    private volatile boolean closed;
+    private volatile State state = State.OPEN;
+
+    private enum State {
+        OPEN,
+        /** New calls fail, and those that were accepted are still applied. */
+        CLOSING,
+        CLOSED
+    }
 
     /**
      * What the function of an update has made of the entry that it has read.
@@ -73,6 +83,7 @@ public final class Inlet {
             Loop loop,
             GossipCore core,
             Telemetry telemetry,
+            CallOrder order,
             String topic,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         this.loop = loop;
@@ -84,7 +95,7 @@ public final class Inlet {
         this.writesAwaitingJournal = new WaitingCalls().newAccount(subject);
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
         this.callsAwaitingOpening = loop.parkedCalls().newAccount(subject);
-        this.keyOrder = new KeyOrder(loop, callsAwaitingLoop);
+        this.order = order;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
     }
 
@@ -106,8 +117,7 @@ public final class Inlet {
     public Mono<Version> write(Thread caller, PendingWrite pending) {
         int permits = WaitingCalls.permitsFor(bytesOf(pending));
         Mono<Version> write = applyAndAwaitJournal(() -> apply(pending), permits);
-        return observe(
-                operation(pending.value() == null), keyOrder.afterUpdates(caller, pending.key(), permits, write));
+        return observe(operation(pending.value() == null), inTurn(caller, pending.key(), permits, write));
     }
 
     /**
@@ -117,7 +127,7 @@ public final class Inlet {
      * @param bytes size of the key and value, which is charged to the limit on waiting calls
      */
     public Mono<Version> write(Bytes key, Supplier<@Nullable PendingWrite> pending, int bytes) {
-        return keyOrder.afterUpdates(
+        return inTurn(
                 Thread.currentThread(),
                 key,
                 WaitingCalls.permitsFor(bytes),
@@ -132,13 +142,14 @@ public final class Inlet {
      */
     public Mono<Version> update(
             Thread caller, Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change) {
-        return keyOrder.update(
-                caller,
-                key,
+        Retry afterConflict = Retry.max(MAX_RETRIES)
+                .filter(WriteConflictException.class::isInstance)
+                .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure());
+        Mono<Version> update = order.update(
+                new CallOrder.Caller(caller, topic, key),
                 onApplied -> Mono.defer(() -> updateOnce(key, store, change, onApplied))
-                        .retryWhen(Retry.max(MAX_RETRIES)
-                                .filter(WriteConflictException.class::isInstance)
-                                .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure())));
+                        .retryWhen(afterConflict));
+        return inTurn(caller, key, WaitingCalls.permitsFor(key.size()), update);
     }
 
     /**
@@ -150,7 +161,7 @@ public final class Inlet {
         Entry read = store.get(key);
         Mono<Version> withoutWrite = Mono.empty();
         try {
-            Attempt attempt = change.apply(read);
+            Attempt attempt = CallOrder.runFunction(() -> change.apply(read));
             if (attempt != null) {
                 return attempt(attempt, onApplied);
             }
@@ -161,7 +172,7 @@ public final class Inlet {
             requireUnchanged(read, store.get(key));
             return true;
         };
-        return mayMissWrites ? call(check, 1).then(withoutWrite) : withoutWrite;
+        return mayMissWrites ? submit(check, 1).then(withoutWrite) : withoutWrite;
     }
 
     /** Throws a {@link WriteConflictException} if the entry of a key is no longer the one that an update has read. */
@@ -189,11 +200,11 @@ public final class Inlet {
      * progress at most.
      */
     public Mono<Integer> writeAll(List<PendingWrite> batch) {
-        return applyAndAwaitJournal(() -> applyAllOrFail(batch), 0);
+        return inTurn(Thread.currentThread(), null, 0, applyAndAwaitJournal(() -> applyAllOrFail(batch), 0));
     }
 
     private <T> Mono<T> applyAndAwaitJournal(Callable<T> input, int permits) {
-        Mono<T> applied = call(input, permits);
+        Mono<T> applied = submit(input, permits);
         Supplier<Mono<Void>> journal = journalBarrier;
         return journal == null
                 ? applied
@@ -208,7 +219,22 @@ public final class Inlet {
      * @param permits see {@link Loop#callUpdate}
      */
     public <T> Mono<T> call(Callable<T> input, int permits) {
-        Mono<T> call = loop.callUpdate(() -> callIfWritable(input), callsAwaitingLoop, permits);
+        return Mono.defer(() -> inTurn(Thread.currentThread(), null, permits, submit(input, permits)));
+    }
+
+    /** Accepts a call unless the topic is being closed, and has it wait for the earlier calls of its thread. */
+    private <T> Mono<T> inTurn(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
+        if (isClosed()) {
+            return Mono.error(
+                    loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
+        }
+        return order.isIdle()
+                ? call
+                : order.inTurn(new CallOrder.Caller(caller, topic, key), callsAwaitingLoop, permits, call);
+    }
+
+    private <T> Mono<T> submit(Callable<T> input, int permits) {
+        Mono<T> call = loop.callUpdate(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits);
         return opening.isIdle()
                 ? call
                 : Mono.defer(() -> opening.inTurn(
@@ -218,7 +244,7 @@ public final class Inlet {
     }
 
     private <T> T callIfWritable(Callable<T> input) throws Exception {
-        if (closed) {
+        if (state == State.CLOSED) {
             throw new TopicClosedException(topic);
         }
         loop.checkWritable();
@@ -251,7 +277,7 @@ public final class Inlet {
 
     /** Runs an input that no caller waits for, unless the topic is closed. */
     public void submitInput(LongFunction<List<Effect>> input) {
-        loop.submitInput(now -> closed ? List.of() : input.apply(now));
+        loop.submitInput(now -> isClosed() ? List.of() : input.apply(now));
     }
 
     /** Wraps a call in a Micrometer observation, if the application has configured a registry for them. */
@@ -261,16 +287,31 @@ public final class Inlet {
 
     /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read. */
     public void delayCallsUntil(Mono<Void> opened) {
-        opening.hold();
-        opened.doFinally(end -> opening.release()).subscribe();
+        opening.close();
+        opened.doFinally(end -> opening.open()).subscribe();
     }
 
-    /** Fails calls from here on with a {@link TopicClosedException}, also if the topic is opened again. */
-    public void close() {
-        closed = true;
+    /**
+     * Fails new calls with a {@link TopicClosedException}, also if the topic is opened again. Completes when a task
+     * that is submitted to the loop follows the last write.
+     */
+    public Mono<Void> stopAcceptingCalls() {
+        if (state == State.OPEN) {
+            state = State.CLOSING;
+        }
+        return order.whenSubmitted().doOnTerminate(() -> loop.run(this::onClosed));
+    }
+
+    /** Called within the loop when the core has opened the topic. */
+    public void onOpened() {
+        sequence.begin();
+    }
+
+    public void onClosed() {
+        state = State.CLOSED;
     }
 
     public boolean isClosed() {
-        return closed;
+        return state != State.OPEN;
     }
 }

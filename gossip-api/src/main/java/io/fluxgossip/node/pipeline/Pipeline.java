@@ -55,6 +55,7 @@ public final class Pipeline implements Effect.Handler {
     private final Connections connections;
     private final Transport.Traffic traffic;
     private final Telemetry telemetry;
+    private final CallOrder callOrder;
 
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
@@ -82,6 +83,7 @@ public final class Pipeline implements Effect.Handler {
         this.connections = connections;
         this.traffic = traffic;
         this.telemetry = telemetry;
+        this.callOrder = new CallOrder(loop);
     }
 
     /** Performs the effects of all inputs from here on, and passes the reports among them to the listener. */
@@ -99,7 +101,12 @@ public final class Pipeline implements Effect.Handler {
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
     public Inlet createInlet(String topic, @Nullable Supplier<Mono<Void>> journalBarrier) {
-        return new Inlet(loop, core, telemetry, topic, journalBarrier);
+        return new Inlet(loop, core, telemetry, callOrder, topic, journalBarrier);
+    }
+
+    /** Completes when the earlier writes of the application have been submitted to the loop. */
+    public Mono<Void> whenWritesSubmitted() {
+        return Mono.defer(callOrder::whenSubmitted);
     }
 
     // In: frames of peers, on the thread of their connection

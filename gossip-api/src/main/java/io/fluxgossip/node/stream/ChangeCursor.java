@@ -44,10 +44,10 @@ final class ChangeCursor<K extends Comparable<K>, V> {
     private volatile Phase phase = Phase.DETACHED;
     private volatile ChangeLog.@Nullable Checkpoint<K, V> target;
 
-    /** Whether the log no longer keeps changes for this cursor, and is about to detach it. */
-    private volatile boolean isCutOff;
+    /** Detaches this cursor, for which the log no longer keeps changes; null unless it has been cut off. */
+    private volatile @Nullable Runnable detachment;
 
-    /** Null before the first comparison, and while following. */
+    /** Null while following, and during a first pass that has had one target: see {@link #seenInFirstPass}. */
     private @Nullable StoreSnapshot<K, V> seen;
 
     /** Null between two passes. */
@@ -77,7 +77,7 @@ final class ChangeCursor<K extends Comparable<K>, V> {
     }
 
     /** Returns whether the existing values, and all changes before this position of the log, have been returned. */
-    boolean hasCovered(long limit) {
+    synchronized boolean hasCovered(long limit) {
         return covered >= limit;
     }
 
@@ -87,13 +87,17 @@ final class ChangeCursor<K extends Comparable<K>, V> {
      */
     @Nullable
     KeyChange<K, V> next(long limit) {
+        Runnable pending = detachment;
+        if (pending != null) {
+            pending.run();
+        }
         if (phase == Phase.DETACHED && !hasCovered(limit)) {
             phase = Phase.COMPARING;
             log.attachAtCheckpoint(this, /* isNew= */ seen == null);
         }
         synchronized (this) {
             KeyChange<K, V> change = null;
-            while (change == null && !hasCovered(limit) && canAdvance()) {
+            while (change == null && covered < limit && canAdvance()) {
                 change = phase == Phase.FOLLOWING ? readNextChange() : compareNextKey();
             }
             return change;
@@ -102,7 +106,7 @@ final class ChangeCursor<K extends Comparable<K>, V> {
 
     private boolean canAdvance() {
         return switch (phase) {
-            case FOLLOWING -> position() < log.end() && !isCutOff;
+            case FOLLOWING -> position() < log.end() && detachment == null;
             case COMPARING -> target != null;
             case DETACHED, CLOSED -> false;
         };
@@ -139,13 +143,11 @@ final class ChangeCursor<K extends Comparable<K>, V> {
     /** Moves past one key that differs in the target. Returns null if the subscriber needs no element for it. */
     private @Nullable KeyChange<K, V> compareNextKey() {
         ChangeLog.Checkpoint<K, V> checkpoint = Objects.requireNonNull(target);
-        if (seen == null) {
-            seen = checkpoint.snapshot().cleared();
-        }
+        StoreSnapshot<K, V> older = seen == null ? checkpoint.snapshot().cleared() : seen;
         if (lastComparedKey == null) {
             passStart = checkpoint.position();
         }
-        KeyChange<K, V> difference = seen.nextDifference(checkpoint.snapshot(), lastComparedKey);
+        KeyChange<K, V> difference = older.nextDifference(checkpoint.snapshot(), lastComparedKey);
         if (difference == null) {
             endPass(checkpoint);
             return null;
@@ -155,8 +157,10 @@ final class ChangeCursor<K extends Comparable<K>, V> {
             return null; // The previous pass has compared this key with the same checkpoint.
         }
         KeyChange<K, V> result = readNewest(difference);
-        boolean isAsInTarget = Objects.equals(result.entry(), log.shown(difference.entry()));
-        seen = seen.with(result.key(), isAsInTarget ? difference.entry() : result.entry(), checkpoint.snapshot());
+        if (seen != null) {
+            boolean isAsInTarget = Objects.equals(result.entry(), log.shown(difference.entry()));
+            seen = seen.with(result.key(), isAsInTarget ? difference.entry() : result.entry(), checkpoint.snapshot());
+        }
         return isEmpty(result) ? null : result;
     }
 
@@ -178,7 +182,11 @@ final class ChangeCursor<K extends Comparable<K>, V> {
         if (!Objects.equals(stored, change.entry())) {
             emitted.add(change.key(), log.shown(stored), log.shown(change.entry()), end);
         }
-        return KeyChange.of(change.key(), log.shown(change.previous()), log.shown(stored));
+        V before = log.shown(change.previous());
+        V current = log.shown(stored);
+        return before == change.previous() && current == change.entry()
+                ? change
+                : KeyChange.of(change.key(), before, current);
     }
 
     private static boolean isEmpty(KeyChange<?, ?> change) {
@@ -224,8 +232,8 @@ final class ChangeCursor<K extends Comparable<K>, V> {
         return checkpoint.equals(target);
     }
 
-    void cutOff() {
-        isCutOff = true;
+    void cutOff(Runnable pending) {
+        detachment = pending;
     }
 
     // For the log, outside the loop, after it has cut this cursor off
@@ -237,6 +245,9 @@ final class ChangeCursor<K extends Comparable<K>, V> {
                 return false;
             }
             if (phase == Phase.COMPARING) {
+                if (seen == null) {
+                    seen = seenInFirstPass();
+                }
                 detach();
             }
         }
@@ -249,16 +260,31 @@ final class ChangeCursor<K extends Comparable<K>, V> {
         synchronized (this) {
             if (phase == Phase.FOLLOWING) {
                 seen = emitted.applyTo(atPosition);
+                covered--; // It may have reached the end, which stays where it is while no change is logged.
+
                 detach();
             }
         }
         wake.run();
     }
 
+    /** Builds what the subscriber has from the part of the target that it has read. Most never need that. */
+    private StoreSnapshot<K, V> seenInFirstPass() {
+        StoreSnapshot<K, V> all = Objects.requireNonNull(target).snapshot();
+        StoreSnapshot<K, V> read = all.cleared();
+        K key = null;
+        while (!Objects.equals(key, lastComparedKey)) {
+            KeyChange<K, V> next = Objects.requireNonNull(read.nextDifference(all, key));
+            key = next.key();
+            read = read.with(key, next.entry(), all);
+        }
+        return emitted.applyTo(read);
+    }
+
     private void detach() {
         emitted.clear();
         target = null;
-        isCutOff = false;
+        detachment = null;
         phase = Phase.DETACHED;
     }
 }

@@ -9,9 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -166,7 +168,7 @@ public final class ChangeLog<K extends Comparable<K>, V> {
         }
     }
 
-    /** Releases what all cursors have read, and makes room for at least so many further changes. */
+    /** Releases what all cursors have read, and makes room for at least this many further changes. */
     private synchronized void release(int room) {
         long first = end;
         for (ChangeCursor<K, V> cursor : cursors) {
@@ -194,27 +196,43 @@ public final class ChangeLog<K extends Comparable<K>, V> {
         window = next;
     }
 
-    /** Cuts off the cursors that are further behind than this. */
-    void shortenTo(long maxBytes) {
-        if (bytes <= maxBytes) {
-            return;
-        }
+    /** Returns the bytes of this log multiplied by the age of its oldest change. */
+    double cost() {
+        return (double) bytes * (budget.clock() - window.get(window.first).loggedAt());
+    }
+
+    /** Cuts off the cursors that have not read the oldest quarter of the bytes. */
+    void shortenByAQuarter() {
         Window<K, V> whole = window;
         long first = whole.first;
-        for (long excess = bytes - maxBytes; excess > 0; first++) {
+        for (long excess = bytes / 4; excess > 0; first++) {
             excess -= whole.get(first).bytes() + bytesOfOlderCheckpoints.getOrDefault(first, 0L);
         }
-        List<ChangeCursor<K, V>> behind = new ArrayList<>();
-        for (ChangeCursor<K, V> cursor : cursors) {
-            if (cursor.position() < first) {
-                cursor.cutOff();
-                cursors.remove(cursor);
-                behind.add(cursor);
-            }
+        long firstKept = first;
+        List<ChangeCursor<K, V>> behind =
+                cursors.stream().filter(cursor -> cursor.position() < firstKept).toList();
+        Checkpoint<K, V> present = new Checkpoint<>(source.snapshots.get(), end);
+        Detachment detachment = new Detachment();
+        for (ChangeCursor<K, V> cursor : behind) {
+            cursors.remove(cursor);
+            cursor.cutOff(detachment);
         }
         releaseReadChanges();
-        Checkpoint<K, V> present = new Checkpoint<>(source.snapshots.get(), end);
-        budget.cleanUpOutsideLoop(() -> detach(behind, whole, present));
+        detachment.work.set(() -> detach(behind, whole, present));
+        budget.cleanUpOutsideLoop(detachment);
+        subscribers.notifyChanged();
+    }
+
+    /** Detaches cursors once: on the thread of the first one that has demand, or else on that for clean-ups. */
+    private static final class Detachment implements Runnable {
+
+        /** Null until all of the cursors are cut off, and once the work has begun. */
+        private final AtomicReference<@Nullable Runnable> work = new AtomicReference<>();
+
+        @Override
+        public void run() {
+            Optional.ofNullable(work.getAndSet(null)).ifPresent(Runnable::run);
+        }
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.fluxgossip.node.stream;
 
 import io.fluxgossip.node.loop.Delivery;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -10,9 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Bounds the memory of all {@link ChangeLog}s of one node together. Above the bound, the longest logs lose their oldest
- * changes, so a subscriber that keeps up is not affected by those that do not. Used within the loop, except where a
- * method says otherwise.
+ * Bounds the memory of all {@link ChangeLog}s of one node together. Above the bound, the logs that have kept most for
+ * longest lose their oldest changes, so a subscriber that keeps up is not affected by those that do not. Used within
+ * the loop, except where a method says otherwise.
  */
 public final class LogBudget {
 
@@ -36,6 +38,7 @@ public final class LogBudget {
     private final Delivery.Task cleanUpTask;
     private final AtomicBoolean isReleaseScheduled = new AtomicBoolean();
     private long usedBytes;
+    private long chargedBytes;
     private boolean isReductionScheduled;
 
     /** @param releaseTimer runs a task after {@value #RELEASE_MILLIS} ms */
@@ -60,6 +63,7 @@ public final class LogBudget {
     /** Counts further bytes. A reduction is a task of its own, since it needs the stores at the end of their logs. */
     void charge(long bytes) {
         usedBytes += bytes;
+        chargedBytes += bytes;
         if (usedBytes > MAX_BYTES && !isReductionScheduled) {
             isReductionScheduled = true;
             delivery.runFirstInLoop(this::reduce);
@@ -70,12 +74,22 @@ public final class LogBudget {
         usedBytes -= bytes;
     }
 
+    /** Returns the bytes that were ever charged, by which the ages of changes are measured. */
+    long clock() {
+        return chargedBytes;
+    }
+
     private void reduce() {
         isReductionScheduled = false;
         releaseReadChanges();
-        for (long bytesPerLog = MAX_BYTES / 2; usedBytes > REDUCED_BYTES && bytesPerLog > 0; bytesPerLog /= 2) {
-            for (ChangeLog<?, ?> log : List.copyOf(logs)) {
-                log.shortenTo(bytesPerLog);
+        while (usedBytes > REDUCED_BYTES && !logs.isEmpty()) {
+            List<ChangeLog<?, ?>> costliestFirst = new ArrayList<>(logs);
+            costliestFirst.sort(Comparator.comparingDouble(log -> -log.cost()));
+            double leastCost = costliestFirst.get(0).cost() / 2;
+            for (ChangeLog<?, ?> log : costliestFirst) {
+                if (usedBytes > REDUCED_BYTES && log.cost() >= leastCost) {
+                    log.shortenByAQuarter();
+                }
             }
         }
     }
@@ -84,7 +98,7 @@ public final class LogBudget {
         List.copyOf(logs).forEach(ChangeLog::releaseReadChanges);
     }
 
-    /** Has the changes released soon that all subscribers have read. Safe for any thread. */
+    /** Schedules the release of the changes that all subscribers have read. Safe for any thread. */
     void requestRelease() {
         if (!isReleaseScheduled.get() && isReleaseScheduled.compareAndSet(false, true)) {
             releaseTimer.execute(() -> delivery.runInLoop(() -> {

@@ -6,9 +6,9 @@ import io.fluxgossip.protocol.context.KeyChange;
 public final class LoggedChange<K, V> {
 
     /**
-     * Heap of the objects of a change and of the entry that it has replaced, with a lease, but without key and value.
+     * Heap of a change, of the entry that it has replaced without key and value, and of what subscribers note of it.
      */
-    private static final int OVERHEAD_BYTES = 304;
+    private static final int OVERHEAD_BYTES = 480;
 
     /** What each log adds. It exceeds the size of a slot, which also bounds the work of one reduction. */
     private static final int BYTES_PER_LOG = 32;
@@ -19,6 +19,9 @@ public final class LoggedChange<K, V> {
     /** Used within the loop. */
     private int logCount;
 
+    /** The {@linkplain LogBudget#clock clock} of the budget when the change was logged. */
+    private long loggedAt;
+
     public LoggedChange(KeyChange<K, V> change) {
         this.change = change;
         this.bytes = OVERHEAD_BYTES + change.retainedBytes();
@@ -28,6 +31,10 @@ public final class LoggedChange<K, V> {
         return change;
     }
 
+    long loggedAt() {
+        return loggedAt;
+    }
+
     /** Returns the bytes that this change takes if only one log contains it. */
     long bytes() {
         return (long) bytes + BYTES_PER_LOG;
@@ -35,6 +42,7 @@ public final class LoggedChange<K, V> {
 
     void onAddedToLog(LogBudget budget) {
         logCount++;
+        loggedAt = budget.clock();
         budget.charge(logCount == 1 ? bytes() : BYTES_PER_LOG);
     }
 

@@ -47,6 +47,9 @@ public final class Moments {
     /** Size of the replaced values at which the latest snapshot is given up, since it retains them. */
     private static final int MAX_REPLACED_BYTES = 1 << 20;
 
+    /** Time for which snapshots build on one that has tombstones, which the store removes without an update. */
+    private static final long TOMBSTONE_MILLIS = 60_000;
+
     private final Loop loop;
     private final Store store;
     private final Replica replica;
@@ -73,6 +76,9 @@ public final class Moments {
 
     /** The updates since the last capture; null if the next snapshot is that of the store. Used within the loop. */
     private @Nullable Collected pendingUpdates;
+
+    /** The time from which the next snapshot is that of the store in any case. Used within the loop. */
+    private long rebaseMillis;
 
     /** The last update of each key. */
     private static final class Collected {
@@ -192,7 +198,8 @@ public final class Moments {
         Digest digest = replica.digest();
         NodeId writer = replica.writer();
         long gcWatermark = replica.gcWatermark();
-        if (collected == null || previous == null) {
+        if (collected == null || previous == null || loop.now() >= rebaseMillis) {
+            rebaseMillis = store.tombstones() == 0 ? Long.MAX_VALUE : loop.now() + TOMBSTONE_MILLIS;
             Moment whole = new Moment(number, store.snapshot(), digest, writer, gcWatermark);
             return () -> whole;
         }

@@ -169,7 +169,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.inlet = inlet;
         this.lifecycle = lifecycle;
         this.ready = Mono.defer(this::awaitReadiness);
-        this.leave = Mono.fromRunnable(inlet::close).then(lifecycle.leave()).cache();
+        this.leave =
+                Mono.defer(inlet::stopAcceptingCalls).then(lifecycle.leave()).cache();
         this.openedMillis = loop.now();
         this.receipts = receipts;
         this.agreement = agreement;
@@ -305,7 +306,6 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
      */
     private Inlet.@Nullable Attempt attempt(
             Bytes key, @Nullable Entry held, Function<@Nullable V, @Nullable V> change) {
-
         V oldValue = held == null || !held.isShown() ? null : codec.decodeValue(held);
         V newValue = change.apply(oldValue);
         if (oldValue == null && newValue == null) {
@@ -650,6 +650,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     /** Completes all streams and fails all waiting calls, after the core has closed the topic. */
     public void close() {
+        inlet.onClosed();
         failWaiting(new TopicClosedException(name()));
         completeStreams();
         closed.fail(new TopicClosedException(name()));
@@ -658,6 +659,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     /** Starts the streams after the core has opened the topic. */
     public void onOpened(Mode initialMode, DoubleSupplier duplicates) {
         assert loop.isWithin();
+        inlet.onOpened();
         onModeSwitched(initialMode);
         setWindow(initialMode.window());
         duplicateShare = duplicates;

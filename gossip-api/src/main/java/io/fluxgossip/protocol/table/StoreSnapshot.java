@@ -39,7 +39,7 @@ public interface StoreSnapshot<K, V> {
     /** Passes each key that differs in a newer snapshot to the action, in no particular order. */
     void forEachDifference(StoreSnapshot<K, V> newer, HashTrie.ChangeConsumer<K, V> action);
 
-    /** Estimates the bytes, without values, that the store copies for this snapshot in so many further changes. */
+    /** Estimates the bytes, without values, that the store copies for this snapshot in this many further changes. */
     default long bytesCopiedBy(long changes) {
         return 0;
     }

@@ -170,11 +170,11 @@ class InterleavingsTest {
             int[] value = new int[1];
             Executor calls = task -> {
                 if (!loop.tryRunDirectly(task)) {
-                    loop.runReserved(task);
+                    loop.runReserved(task, null);
                 }
             };
-            threads.execute(() -> loop.runReserved(() -> {}));
-            calls.execute(() -> loop.runReserved(() -> value[0] = 1));
+            threads.execute(() -> loop.runReserved(() -> {}, null));
+            loop.runReserved(() -> value[0] = 1, null);
             calls.execute(() -> value[0] = 2);
             threads.join();
             check(value[0] == 2, "the later write is applied last");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A loop whose queue never empties still runs its follow-up work, and releases the calling thread. */
@@ -54,5 +55,27 @@ class SerialLoopTest {
         assertThat(order.subList(0, 257)).contains(0, 5_000);
         assertThat(order).filteredOn(task -> task < 5_000).hasSize(5_000).isSorted();
         assertThat(order).filteredOn(task -> task >= 5_000).hasSize(5_000).isSorted();
+    }
+
+    @Test
+    void callOvertakesAFloodOnlyIfNeitherItsThreadNorItsTopicIsInIt() {
+        SerialLoop loop = new SerialLoop(() -> {}, Runnable::run);
+        List<String> order = new ArrayList<>();
+        List<CallSequence> topics = Stream.generate(CallSequence::new).limit(3).toList();
+        topics.forEach(CallSequence::begin);
+
+        loop.run(() -> {
+            IntStream.range(0, 1_000).forEach(call -> loop.runReserved(() -> order.add("flood"), topics.get(0)));
+            loop.runReserved(() -> order.add("same thread"), topics.get(1));
+            CompletableFuture.runAsync(
+                            () -> {
+                                loop.runReserved(() -> order.add("unrelated"), topics.get(2));
+                                loop.runReserved(() -> order.add("same topic"), topics.get(0));
+                            },
+                            task -> new Thread(task).start())
+                    .join();
+        });
+
+        assertThat(order).startsWith("unrelated", "flood").endsWith("flood", "same thread", "same topic");
     }
 }
