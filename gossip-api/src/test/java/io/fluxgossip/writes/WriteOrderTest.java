@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -123,7 +124,7 @@ class WriteOrderTest {
 
         writeWhileBusy(Stream.of(
                 topic.put("a", "1"),
-                topic.update("a", old -> old == null ? null : old + "2"),
+                topic.update("a", WriteOrderTest::appendIfPresent),
                 topic.put("b", "1"),
                 topic.update("b", old -> Objects.requireNonNull(old) + "2")));
 
@@ -142,5 +143,9 @@ class WriteOrderTest {
                 topic.leave()));
 
         assertThat(topic.snapshot()).containsEntry("k", "last").containsKey("other");
+    }
+
+    private static @Nullable String appendIfPresent(@Nullable String old) {
+        return old == null ? null : old + "2";
     }
 }

@@ -48,6 +48,11 @@ public enum Event {
     USE_PRICES_ASYNC(UseScenario.of(Use.PRICES, Scenarios.ASYNC), 3, 40),
     USE_CACHES_SYNC(UseScenario.of(Use.INVALIDATION, Mode.sync()), 3, 40),
     USE_CACHES_ASYNC(UseScenario.of(Use.INVALIDATION, Scenarios.ASYNC), 3, 40),
+    OPEN_AND_CLOSE(FewHolders::openAndClose, 10, 100, 200),
+    ONE_ROOM_SYNC(cluster -> FewHolders.staleness(cluster, Mode.sync(), 1), 3, 100),
+    ONE_ROOM_ASYNC(cluster -> FewHolders.staleness(cluster, Scenarios.ASYNC, 1), 3, 100),
+    MANY_ROOMS_SYNC(cluster -> FewHolders.staleness(cluster, Mode.sync(), 24), 3, 100),
+    MANY_ROOMS_ASYNC(cluster -> FewHolders.staleness(cluster, Scenarios.ASYNC, 24), 3, 100),
     JOIN_WITH_STATE(Scenarios::joinWithState, 3, 40),
     LINE_OUTAGE(ThinLine::outage, 3, 6),
     LINE_BUSIEST_KEY(ThinLine::busiestKey, 3, 6);

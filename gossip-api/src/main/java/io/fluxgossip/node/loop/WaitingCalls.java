@@ -92,7 +92,7 @@ public final class WaitingCalls {
         }
     }
 
-    /** @param subject names the topic or the node in the message of a refusal */
+    /** Opens an account. Its subject names the topic or the node in the message of a refusal. */
     public Account newAccount(String subject) {
         return new Account(subject);
     }

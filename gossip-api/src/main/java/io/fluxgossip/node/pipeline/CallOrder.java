@@ -109,7 +109,7 @@ final class CallOrder {
                 });
     }
 
-    static <T> @Nullable T runFunction(Supplier<@Nullable T> function) {
+    static <T extends @Nullable Object> T runFunction(Supplier<T> function) {
         boolean wasInFunction = IS_IN_FUNCTION.get();
         IS_IN_FUNCTION.set(true);
         try {

@@ -161,7 +161,7 @@ public final class Inlet {
         Entry read = store.get(key);
         Mono<Version> withoutWrite = Mono.empty();
         try {
-            Attempt attempt = CallOrder.runFunction(() -> change.apply(read));
+            Attempt attempt = CallOrder.<@Nullable Attempt>runFunction(() -> change.apply(read));
             if (attempt != null) {
                 return attempt(attempt, onApplied);
             }

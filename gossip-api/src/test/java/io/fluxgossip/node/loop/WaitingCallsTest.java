@@ -3,16 +3,15 @@ package io.fluxgossip.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.node.loop.WaitingCalls.Admission;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules for calls that arrive while all permits are taken. */
 class WaitingCallsTest {
 
-    private static final BooleanSupplier NEVER_ASKED = () -> {
+    private static boolean neverAsked() {
         throw new AssertionError("the caller was about to block");
-    };
+    }
 
     private final WaitingCalls calls = new WaitingCalls();
     private final WaitingCalls.Account flooded = calls.newAccount("flooded");
@@ -32,15 +31,16 @@ class WaitingCallsTest {
                         .map(topic -> fill(calls.newAccount("t" + topic)))
                         .sum())
                 .isLessThan(4_096);
-        assertThat(calls.newAccount("quiet").acquire(1, NEVER_ASKED)).isEqualTo(Admission.FROM_RESERVE);
+        assertThat(calls.newAccount("quiet").acquire(1, WaitingCallsTest::neverAsked))
+                .isEqualTo(Admission.FROM_RESERVE);
     }
 
     @Test
     void creditOfAResultIsRepaidBeforeOtherCallersGetPermits() {
         fill(flooded);
 
-        WaitingCalls.deliverResult(
-                () -> assertThat(flooded.acquire(3, NEVER_ASKED)).isEqualTo(Admission.REGULAR));
+        WaitingCalls.deliverResult(() ->
+                assertThat(flooded.acquire(3, WaitingCallsTest::neverAsked)).isEqualTo(Admission.REGULAR));
         flooded.release(4, Admission.REGULAR);
 
         assertThat(fill(flooded)).isOne();
@@ -51,8 +51,8 @@ class WaitingCallsTest {
         fill(flooded);
 
         WaitingCalls.deliverResult(() -> {
-            assertThat(flooded.acquire(65_536, NEVER_ASKED)).isEqualTo(Admission.REGULAR);
-            assertThat(flooded.acquire(1, NEVER_ASKED)).isEqualTo(Admission.REFUSED);
+            assertThat(flooded.acquire(65_536, WaitingCallsTest::neverAsked)).isEqualTo(Admission.REGULAR);
+            assertThat(flooded.acquire(1, WaitingCallsTest::neverAsked)).isEqualTo(Admission.REFUSED);
         });
     }
 

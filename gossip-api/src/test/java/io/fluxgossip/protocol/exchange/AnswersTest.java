@@ -199,13 +199,11 @@ class AnswersTest {
     }
 
     @Test
-    void requestForUnopenedTopicIsAnsweredWithPrune() {
-        List<Effect> effects = cores.coreB
-                .answer(
-                        TwoCores.NOW,
-                        cores.a,
-                        new Message.Exchange(List.of(new DigestRequest.Compare("other", Fingerprint.EMPTY))))
-                .effects();
-        assertThat(effects).contains(new Effect.Send(cores.a, new Message.Prune("other", true)));
+    void answerNamesARequestedTopicThatIsNotOpen() {
+        Message.Exchange exchange =
+                new Message.Exchange(List.of(new DigestRequest.Compare("other", Fingerprint.EMPTY)));
+
+        assertThat(cores.coreB.answer(TwoCores.NOW, cores.a, exchange).answer().notOpen())
+                .containsExactly("other");
     }
 }

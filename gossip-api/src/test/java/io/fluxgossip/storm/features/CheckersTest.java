@@ -48,7 +48,7 @@ class CheckersTest {
 
     @Test
     void sameSeedGivesSameTrace() {
-        Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.WIPED_DISKS));
+        Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.WIPED_DISKS, Feature.LARGE_CLUSTER));
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
 

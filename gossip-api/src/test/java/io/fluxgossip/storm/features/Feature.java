@@ -48,12 +48,22 @@ enum Feature {
     CLOCKS(20),
     DISK_FAULTS(40),
     /** Disks are empty after a crash. No seed has this fault, since it must fail: it tests the checker. */
-    WIPED_DISKS(0);
+    WIPED_DISKS(0),
+
+    /** Topics that few members open, close and switch. */
+    ROOMS(35),
+    /** 18 members or more with {@code maxLinks} 8, the smallest cluster that follows the rules of large ones. */
+    LARGE_CLUSTER(5);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;
 
     Feature(int percent) {
         this.percent = percent;
+    }
+
+    /** Whether the feature has a random generator of its own, so that seeds without it keep their plans. */
+    boolean isDrawnApart() {
+        return compareTo(WIPED_DISKS) > 0;
     }
 }

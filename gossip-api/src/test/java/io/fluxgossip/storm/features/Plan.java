@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 /** Everything that decides a run: the same plan gives the same run. */
 record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
+    /** If set, a large cluster has between this many members and twice as many, and the default {@code maxLinks}. */
+    static final int LARGE_MEMBERS = Integer.getInteger("storm.members", 0);
+
     Plan {
         features = Collections.unmodifiableSet(new TreeSet<>(features));
         steps = List.copyOf(steps);
@@ -25,9 +28,16 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
                 random.nextBoolean() ? random.nextInt(1, 4) : Math.min(random.nextInt(4, 10), random.nextInt(4, 12));
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
-            if ((random.nextInt(100) < feature.percent || on.contains(feature)) && !off.contains(feature)) {
+            int drawn = feature.isDrawnApart() ? choose(seed, feature.name(), 100) : random.nextInt(100);
+            if ((drawn < feature.percent || on.contains(feature)) && !off.contains(feature)) {
                 features.add(feature);
             }
+        }
+        if (features.contains(Feature.LARGE_CLUSTER)) {
+            features.remove(Feature.FEW_LINKS);
+            members = LARGE_MEMBERS > 0
+                    ? LARGE_MEMBERS + choose(seed, "members", LARGE_MEMBERS + 1)
+                    : 18 + choose(seed, "members", 5);
         }
         Plan settings = new Plan(seed, members, features, List.of());
         return settings.withSteps(new Script(settings, random).draw());
@@ -39,6 +49,10 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
     /** Chooses a setting. The choice depends on the seed and the label only, so it stays when the plan is reduced. */
     int choose(String label, int bound) {
+        return choose(seed, label, bound);
+    }
+
+    private static int choose(long seed, String label, int bound) {
         return new SplittableRandom(seed * 1_000_003 + label.hashCode()).nextInt(bound);
     }
 
@@ -106,7 +120,7 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
             boolean hitsObserver = plan.has(Feature.OBSERVERS) && random.nextInt(4) == 0;
             int node = hitsObserver && (action == Action.PAUSE || action == Action.SET_CLOCK) ? 0 : member;
             int target = switch (action) {
-                case PARTITION -> random.nextInt(2 << plan.members);
+                case PARTITION -> random.nextInt(2 << Math.min(plan.members, Step.SIDE_BITS - 1));
                 case CUT_PAIR, CUT_ONE_WAY -> member();
                 default -> Math.min(random.nextInt(8), random.nextInt(8));
             };
@@ -126,7 +140,7 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
         }
 
         private void rollingUpdate() {
-            for (int node = 1; plan.has(Feature.ROLLING_UPDATES) && node <= plan.members; node++) {
+            for (int node = 1; plan.has(Feature.ROLLING_UPDATES) && node <= Math.min(plan.members, 12); node++) {
                 add(Action.LEAVE, node);
                 waitUpTo(4_000);
                 add(Action.START, node);

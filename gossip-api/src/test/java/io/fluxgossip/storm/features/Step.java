@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
  */
 record Step(Action action, int node, int target, int amount) {
 
+    /** Number of bits that assign nodes to the sides of a partition. Further nodes share them. */
+    static final int SIDE_BITS = 29;
+
     /** What a step does, with its relative frequency and the features that it needs. */
     enum Action {
         WAIT(0),
@@ -47,7 +50,11 @@ record Step(Action action, int node, int target, int amount) {
         LEAVE(3, Feature.LEAVES),
         START(7),
         SET_CLOCK(2, Feature.CLOCKS),
-        SET_DISK(3, Feature.DURABLE, Feature.DISK_FAULTS);
+        SET_DISK(3, Feature.DURABLE, Feature.DISK_FAULTS),
+        OPEN_ROOM(10, Feature.ROOMS),
+        WRITE_ROOM(10, Feature.ROOMS),
+        CLOSE_ROOM(4, Feature.ROOMS),
+        SWITCH_ROOM(2, Feature.ROOMS);
 
         final int weight;
 
@@ -69,7 +76,7 @@ record Step(Action action, int node, int target, int amount) {
     }
 
     boolean isOnFirstSide(int number) {
-        return ((target >> number) & 1) == 1;
+        return ((target >> (number % SIDE_BITS)) & 1) == 1;
     }
 
     /** Whether a cut drops messages without an error. */
@@ -88,7 +95,7 @@ record Step(Action action, int node, int target, int amount) {
             case HEAL -> "HEAL";
             case PARTITION ->
                 "PARTITION "
-                        + IntStream.range(0, Integer.SIZE)
+                        + IntStream.range(0, SIDE_BITS)
                                 .filter(this::isOnFirstSide)
                                 .mapToObj(Step::nameOf)
                                 .toList() + silence();

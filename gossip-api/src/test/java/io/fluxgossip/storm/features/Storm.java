@@ -97,6 +97,9 @@ final class Storm {
         List<TopicChecker<?>> topics = List.copyOf(all.values());
         world.checkers.addAll(topics);
         world.checkers.add(new ConfirmationChecker(world, topics));
+        if (world.plan.has(Feature.ROOMS) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new RoomChecker(world));
+        }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));
         }

@@ -196,7 +196,7 @@ final class World implements AutoCloseable {
                 : common;
     }
 
-    private static Mode mode(int variant) {
+    static Mode mode(int variant) {
         return switch (variant % 6) {
             case 0 -> Mode.sync(ofMillis(300));
             case 1 -> Mode.adaptive(ofMillis(200));
@@ -294,6 +294,9 @@ final class World implements AutoCloseable {
         NodeSpec spec = defaults.storage(disk(number));
         if (plan.has(Feature.FEW_LINKS)) {
             spec = spec.maxLinks(1 + plan.choose("links", 3));
+        }
+        if (plan.has(Feature.LARGE_CLUSTER) && Plan.LARGE_MEMBERS == 0) {
+            spec = spec.maxLinks(8);
         }
         if (plan.has(Feature.SHORT_RETENTION)) {
             spec = spec.detection(Detection.probing().withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4))));

@@ -1,0 +1,196 @@
+package io.fluxgossip.storm.features;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Scope;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Checks <i>rooms</i>: topics that up to four members open, close and switch. Each write has a key of its own. */
+final class RoomChecker implements Checker {
+
+    private static final int ROOMS = 3;
+    private static final int MAX_HOLDERS = 4;
+
+    /** Time in which a write has to reach the holders of a room without faults: five of the longest intervals. */
+    private static final int DELAY = 10_000;
+
+    private final World world;
+    private final List<Holder> holders = new ArrayList<>();
+    private int writes;
+
+    /** A room on one member, from its opening to its end. */
+    private static final class Holder {
+        final Instance instance;
+        final Topic<String, String> topic;
+        final long openedAt;
+        final Map<String, Long> heldSince = new TreeMap<>();
+        boolean isReady;
+        boolean isClosing;
+        boolean isClosed;
+
+        Holder(Instance instance, Topic<String, String> topic, long openedAt) {
+            this.instance = instance;
+            this.topic = topic;
+            this.openedAt = openedAt;
+        }
+
+        boolean isOpen() {
+            return !isClosing && instance.isUp() && !instance.isLeaving;
+        }
+
+        Set<String> keys() {
+            return new TreeSet<>(topic.snapshot().keySet());
+        }
+
+        @Override
+        public String toString() {
+            return topic.name() + " on " + instance + " with " + keys();
+        }
+    }
+
+    RoomChecker(World world) {
+        this.world = world;
+    }
+
+    private List<Holder> holdersOf(String room) {
+        return holders.stream()
+                .filter(holder -> holder.isOpen() && holder.topic.name().equals(room))
+                .toList();
+    }
+
+    /** Only an opening uses the node of the step. The other actions take one of the holders. */
+    @Override
+    public void perform(Step step, Instance instance) {
+        String room = "room" + step.target() % ROOMS;
+        List<Holder> running = holdersOf(room).stream()
+                .filter(holder -> !world.isPaused(holder.instance))
+                .toList();
+        if (step.action() == Step.Action.OPEN_ROOM && holdersOf(room).size() < MAX_HOLDERS) {
+            openRoom(instance, room);
+        } else if (!running.isEmpty()) {
+            Holder holder = running.get(step.node() % running.size());
+            switch (step.action()) {
+                case WRITE_ROOM -> write(holder);
+                case CLOSE_ROOM -> close(holder);
+                case SWITCH_ROOM ->
+                    holder.topic
+                            .switchTo(World.mode(step.amount()), Scope.CLUSTER)
+                            .subscribe();
+                default -> {}
+            }
+        }
+    }
+
+    private void write(Holder holder) {
+        String key = "k" + writes++;
+        world.log(holder + " writes " + key);
+        holder.topic.put(key, "").subscribe(null, closed -> {});
+    }
+
+    /** "Completes when this node holds what the other members held when it opened the topic". */
+    private void openRoom(Instance instance, String room) {
+        if (holders.stream()
+                .anyMatch(other ->
+                        other.instance.equals(instance) && other.topic.name().equals(room) && !other.isClosed)) {
+            return;
+        }
+        Map<Holder, Set<String>> before = new LinkedHashMap<>();
+        holdersOf(room).forEach(other -> before.put(other, other.keys()));
+        Topic<String, String> topic = instance.node.topic(
+                TopicSpec.of(room, Codec.utf8(), Codec.utf8()).mode(World.mode(world.plan.choose(room, 60))));
+        Holder holder = new Holder(instance, topic, world.now());
+        holders.add(holder);
+        topic.ready().subscribe(null, closed -> {}, () -> {
+            world.log(holder + " is ready");
+            holder.isReady = true;
+            before.forEach((other, keys) -> {
+                if (other.isOpen()) {
+                    expect(holder, keys, holder.openedAt, "ready without a write");
+                }
+            });
+        });
+    }
+
+    private void close(Holder holder) {
+        world.log(holder + " closes");
+        long since = world.now();
+        Set<String> keys = holder.keys();
+        holder.isClosing = true;
+        List<Holder> successors = holdersOf(holder.topic.name()).stream()
+                .filter(other -> other.isReady)
+                .toList();
+        holder.topic.leave().subscribe(null, closed -> {}, () -> {
+            holder.isClosed = true;
+            if (holder.instance.isUp() && !holder.instance.isLeaving) {
+                successors.forEach(other -> expect(other, keys, since, "closed without handover"));
+            }
+        });
+    }
+
+    /** Demands that a holder has these keys, unless there was a fault shortly before that time or since. */
+    private void expect(Holder holder, Set<String> keys, long since, String kind) {
+        if (holder.isOpen()
+                && world.calmFor() > world.now() - since + World.CATCH_UP
+                && world.disturbedAt < since - World.SPREAD) {
+            world.check(holder.keys().containsAll(keys), "rooms: " + kind, () -> holder + " lacks some of " + keys);
+        }
+    }
+
+    @Override
+    public void observe() {
+        holders.removeIf(holder -> holder.isClosed || !holder.instance.isUp());
+        long due = world.now() - (world.plan.has(Feature.FEW_LINKS) ? World.SPREAD : DELAY);
+        for (Holder holder : holders) {
+            if (holder.isOpen()) {
+                holder.keys().forEach(key -> holder.heldSince.putIfAbsent(key, world.now()));
+                Set<String> old = holder.heldSince.entrySet().stream()
+                        .filter(held -> held.getValue() < due)
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet());
+                holdersOf(holder.topic.name()).stream()
+                        .filter(other -> other.openedAt < due)
+                        .forEach(other -> expect(other, old, due, "write is late"));
+            }
+        }
+    }
+
+    @Override
+    public void probe() {
+        holders.stream().filter(Holder::isOpen).forEach(this::write);
+    }
+
+    /**
+     * Also moves each room to another member and closes it there, so that the check of idle traffic finds leftovers.
+     */
+    @Override
+    public void settled() {
+        for (Holder holder : holders) {
+            world.check(holder.isReady && !holder.isClosing, "rooms: a wait never ends", holder::toString);
+            holdersOf(holder.topic.name())
+                    .forEach(other -> world.check(
+                            other.keys().equals(holder.keys()),
+                            "rooms: holders differ",
+                            () -> holder + ", but " + other));
+        }
+        List<Instance> members = world.members();
+        for (String room :
+                holders.stream().map(holder -> holder.topic.name()).distinct().toList()) {
+            openRoom(members.get(world.plan.choose("successor of " + room, members.size())), room);
+            world.advance(World.TICK);
+            for (Holder holder : holdersOf(room)) {
+                write(holder);
+                close(holder);
+                world.advance(100);
+            }
+        }
+        world.advanceUntil(holders::isEmpty, World.SPREAD);
+    }
+}
