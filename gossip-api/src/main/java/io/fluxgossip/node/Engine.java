@@ -2,17 +2,20 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Dialer;
 import io.fluxgossip.node.connection.Session;
+import io.fluxgossip.node.health.BacklogWatch;
 import io.fluxgossip.node.health.ClockWatch;
 import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.health.OwnCertificate;
 import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.SeedSearch;
+import io.fluxgossip.node.join.Strangers;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
@@ -71,11 +74,13 @@ public final class Engine implements Transport.Host {
     private final Handovers handovers;
     private final SeedSearch seedSearch;
     private final Joining joining;
+    private final Strangers strangers;
 
     private final DurableTopics durableTopics;
     private final LocalTopics topics;
     private final HealthMonitor healthMonitor;
     private final ClockWatch clockWatch;
+    private final BacklogWatch backlogWatch;
     private final OwnCertificate certificate;
 
     /**
@@ -95,8 +100,10 @@ public final class Engine implements Transport.Host {
                 new LogBudget(loop.delivery(), release -> loop.schedule(release, LogBudget.RELEASE_MILLIS));
         this.members = new Members(core.self(), settings.timers(), logBudget);
         this.seedSearch = new SeedSearch(loop, members, backoffRandom);
+        this.strangers = new Strangers(core.self(), members, seedSearch, settings.hasSeeds());
         this.joining = new Joining(loop, core, members, seedSearch, settings);
         this.healthMonitor = new HealthMonitor(members, joining, settings.heapBudget(), loop);
+        this.backlogWatch = new BacklogWatch(core, healthMonitor);
         this.clockWatch = new ClockWatch(loop, core, settings.config().maxClockAhead());
         this.meters = new Meters(settings.telemetry().meters(), core.self(), loop::now, core.counters());
         this.meters.register(members);
@@ -156,6 +163,7 @@ public final class Engine implements Transport.Host {
                 .pollOwnAddressChange()
                 .ifPresent(own -> loop.submitInput(now -> core.setAddress(now, advertisedAddress(own))));
         joining.check(loop.now());
+        backlogWatch.check(loop.now());
 
         healthMonitor.check(loop.now(), core.localHealth(), clockWatch.isWrong(), core.namesake());
         durableTopics.flushAll();
@@ -177,7 +185,8 @@ public final class Engine implements Transport.Host {
                 settings.cluster(),
                 Hello.PROTOCOL,
                 current == null ? initialMemberState(own) : current,
-                settings.maxMessageBytes());
+                settings.maxMessageBytes(),
+                connections.dialer().map(strangers::search).orElse(Bytes.EMPTY));
     }
 
     @Override
@@ -196,12 +205,22 @@ public final class Engine implements Transport.Host {
         }
         return peer.speaker().isObserver() && isNameOfMember(name)
                 ? Optional.of("an observer needs a name of its own, and " + name + " is that of a member")
-                : refusalOf(peer.node());
+                : refusalOf(peer.node()).or(() -> refusalOfSearch(peer));
     }
 
     private boolean isNameOfMember(String name) {
         return (name.equals(id().name()) && !settings.isObserver())
                 || members.present().stream().anyMatch(member -> member.name().equals(name));
+    }
+
+    private Optional<String> refusalOfSearch(Hello peer) {
+        if (peer.search().size() == 0) {
+            return Optional.empty();
+        }
+        return connections
+                .dialer()
+                .map(dialer -> strangers.refusalOf(peer, advertisedAddress(dialer.ownAddress())))
+                .orElse(Optional.of("this node is still starting"));
     }
 
     /** Returns the address for other nodes; empty for a wildcard address, which identifies no machine. */

@@ -351,8 +351,8 @@ final class LocalNode implements GossipNode, SharedTopics {
         }
 
         @Override
-        public void setIdleWork(String candidate, @Nullable String reason) {
-            engine.loop().submit(() -> engine.healthMonitor().setIdleWork(candidate, reason));
+        public void setRemark(String candidate, @Nullable String reason) {
+            engine.loop().submit(() -> engine.healthMonitor().setRemark(candidate, reason));
         }
     }
 }

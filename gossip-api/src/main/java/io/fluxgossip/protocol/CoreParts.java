@@ -22,6 +22,7 @@ import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.Receiver;
 import io.fluxgossip.protocol.exchange.Rounds;
 import io.fluxgossip.protocol.exchange.RunApplier;
+import io.fluxgossip.protocol.exchange.Sources;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Conversation;
 import io.fluxgossip.protocol.link.Outbox;
@@ -85,7 +86,8 @@ final class CoreParts {
         outbox = new Outbox(context, links);
         selection = new PeerSelection(context, peers.withoutObservers(), nodes, links);
         membership = new Membership(context, peers, nodes, selection, outbox);
-        syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips);
+        Sources sources = new Sources(context, nodes, outbox, roundTrips);
+        syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips, sources);
         DivergenceRepairs repairs = new DivergenceRepairs(context);
 
         // Which members hold a write
@@ -112,14 +114,16 @@ final class CoreParts {
         rounds = new Rounds(context, topics, selection, syncs, pushTargets, holderReports);
         RunApplier runs = new RunApplier(context, clock, membership, pushScheduler, syncs);
         responder = new ExchangeResponder(
-                context, topics, links, membership, pushScheduler, rounds, repairs, holderReports);
+                context, topics, links, membership, pushScheduler, rounds, repairs, holderReports, syncs);
         receiver = new Receiver(
+                context,
                 topics,
                 links,
                 membership,
                 confirmations,
-                new PushReceiver(context, topics, pushScheduler, repairs, runs, holderReports),
-                new ExchangeInitiator(context, topics, links, membership, pushScheduler, rounds, repairs, runs),
+                new PushReceiver(context, topics, pushScheduler, repairs, runs, holderReports, sources),
+                new ExchangeInitiator(
+                        context, topics, links, membership, pushScheduler, rounds, repairs, runs, sources),
                 repairs);
 
         // Writes of this node

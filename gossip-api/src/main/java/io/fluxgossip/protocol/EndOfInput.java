@@ -113,6 +113,9 @@ final class EndOfInput {
     }
 
     void onMembersChanged() {
+        parts.peers.departed().stream()
+                .filter(parts.membership.roster()::hasFailed)
+                .forEach(parts.links::onFailed);
         parts.topics.all().forEach(OpenTopic::onMembersChanged);
         parts.holderReports.onMembersChanged();
         parts.pushScheduler.onMembersChanged();

@@ -11,6 +11,7 @@ import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counters;
 import io.fluxgossip.protocol.context.Effect;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
@@ -102,6 +104,11 @@ public final class GossipCore {
     /** Returns whether no message is being sent, waits to be sent, or awaits an answer. */
     public boolean isQuiet() {
         return parts.links.isQuiet();
+    }
+
+    /** Returns the transfers between this node and its peers that have not caught up since that time. */
+    public Set<Backlog> backlogsSince(long millis) {
+        return parts.syncs.backlogsSince(millis);
     }
 
     /** Returns the states of all known members by name, including this node; empty before {@link #join}. */
@@ -343,6 +350,7 @@ public final class GossipCore {
         return end.process(now, () -> {
             beginToLeave();
             parts.membership.leave();
+            parts.pushScheduler.onLeft();
         });
     }
 
@@ -444,6 +452,11 @@ public final class GossipCore {
         return end.finish();
     }
 
+    /** Reports that a part of a message has arrived from a peer. A report every 100 ms is enough. */
+    public List<Effect> receiving(long now, NodeId peer) {
+        return end.process(now, () -> parts.syncs.onPart(peer));
+    }
+
     /** Answers an exchange that a peer has started. */
     public Answered answer(long now, NodeId peer, Message.Exchange exchange) {
         context.begin(now);
@@ -495,6 +508,7 @@ public final class GossipCore {
             case WINDOW -> ifOpen(timer, parts.pushTargets::endWindow);
             case ADAPT_WINDOW -> ifOpen(timer, parts.pushTargets::adaptWindow);
             case TRAILING_ANNOUNCEMENT -> ifOpen(timer, parts.pushScheduler::announceTrailing);
+            case COLLECTED_ANNOUNCEMENTS -> ifOpen(timer, parts.pushScheduler::announceCollected);
             case RUMOR_ROUND -> ifOpen(timer, parts.pushScheduler::runRumorRound);
             case MISSING_UPDATES -> ifOpen(timer, parts.pushScheduler::requestOverdue);
             case AGREEMENT_REQUEST -> ifOpen(timer, parts.agreement::onTimer);

@@ -30,4 +30,7 @@ public interface ClusterHooks {
      * lost its table. New connections work.
      */
     void dropConnections(String one, String other);
+
+    /** Multiplies the latency of all messages to and from a node. */
+    void multiplyLatency(String name, int times);
 }

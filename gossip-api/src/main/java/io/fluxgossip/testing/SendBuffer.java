@@ -18,11 +18,11 @@ final class SendBuffer {
     /** The payload of a TCP segment on Ethernet. */
     private static final int PACKET_BYTES = 1_448;
 
-    /** Unsent bytes at which writers have to wait: what Linux buffers on a thin line, and the limit of Netty. */
-    private static final int FULL_BYTES = (128 + 64) << 10;
+    /** Unsent bytes at which writers have to wait: the limits that the RSocket transport sets for Linux and Netty. */
+    private static final int FULL_BYTES = (16 + 64) << 10;
 
     /** Unsent bytes at which a full buffer has room again. */
-    private static final int RESUME_BYTES = 128 << 10;
+    private static final int RESUME_BYTES = (16 + 32) << 10;
 
     /** @param end the number of bytes that were written up to the end of the message */
     private record Written(long end, Runnable onCrossed) {}
@@ -32,16 +32,28 @@ final class SendBuffer {
     private final Line ofSender;
     private final Line ofReceiver;
     private final Supplier<Route> route;
+    private final Runnable onPart;
     private final Queue<Written> messages = new ArrayDeque<>();
     private final Queue<Runnable> waitingWriters = new ArrayDeque<>();
 
     private long writtenBytes;
     private long crossedBytes;
+    private long completeBytes;
     private boolean isFull;
     private boolean isPacketUnderWay;
 
-    /** @param route the state of the connection: a silent one keeps its messages, and a broken one loses them */
-    SendBuffer(SharedNetwork network, VirtualTime time, Line ofSender, Line ofReceiver, Supplier<Route> route) {
+    /**
+     * @param route the state of the connection: a silent one keeps its messages, and a broken one loses them
+     * @param onPart runs when a packet has crossed that ends within a message
+     */
+    SendBuffer(
+            SharedNetwork network,
+            VirtualTime time,
+            Line ofSender,
+            Line ofReceiver,
+            Supplier<Route> route,
+            Runnable onPart) {
+        this.onPart = onPart;
         this.network = network;
         this.time = time;
         this.ofSender = ofSender;
@@ -97,7 +109,11 @@ final class SendBuffer {
             isPacketUnderWay = false;
             crossedBytes += bytes;
             while (!messages.isEmpty() && messages.element().end() <= crossedBytes) {
+                completeBytes = messages.element().end();
                 messages.remove().onCrossed().run();
+            }
+            if (crossedBytes > completeBytes) {
+                onPart.run();
             }
             isFull &= writtenBytes - crossedBytes > RESUME_BYTES;
             sendNextPacket();

@@ -474,6 +474,11 @@ public final class SimulatedCluster implements AutoCloseable {
                 runOf(one).transport().dropConnectionsTo(other);
             }
         }
+
+        @Override
+        public void multiplyLatency(String name, int times) {
+            network.change(changed -> changed.slow(name, times));
+        }
     }
 
     // Time

@@ -111,6 +111,10 @@ final class VirtualTime {
         }
     }
 
+    long remainingMicros(Pause pause) {
+        return Math.max(0, pause.untilMicros - micros);
+    }
+
     private final class NodeTime implements SteppedTime {
         private final Pause pause;
 

@@ -198,7 +198,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
         if (dead || hasClosedMeanwhile || route == Route.BROKEN) {
             fail(sink, new NoRouteToHostException("no route to " + addressOf(to)));
         } else if (route == Route.OPEN && network.route(to, name) == Route.OPEN) {
-            connected(to, sink);
+            awaitHello(to, sink, waited);
         } else {
             retransmit(to, sink, waited);
         }
@@ -206,7 +206,10 @@ final class VirtualTransport implements Transport, Transport.Listener {
 
     /** Repeats a dial 1, 3 and 7 s after its first attempt, as TCP does, and then lets it time out. */
     private void retransmit(String to, MonoSink<Connection> sink, Duration waited) {
-        Duration next = waited.multipliedBy(2).plus(FIRST_RETRANSMISSION);
+        attemptAgain(to, sink, waited, waited.multipliedBy(2).plus(FIRST_RETRANSMISSION));
+    }
+
+    private void attemptAgain(String to, MonoSink<Connection> sink, Duration waited, Duration next) {
         if (next.compareTo(CONNECT_TIMEOUT) < 0) {
             after(VirtualTime.micros(next.minus(waited)), () -> attempt(to, sink, next));
         } else {
@@ -215,6 +218,18 @@ final class VirtualTransport implements Transport, Transport.Listener {
                     () -> fail(
                             sink,
                             new TimeoutException("no answer from " + addressOf(to) + " within " + CONNECT_TIMEOUT)));
+        }
+    }
+
+    /** The machine of a paused node accepts a connection, but the node answers the hello only when it runs again. */
+    private void awaitHello(String to, MonoSink<Connection> sink, Duration waited) {
+        VirtualTransport peer = listening.get(to);
+        long pauseMicros = peer == null ? 0 : time.remainingMicros(peer.pause);
+        Duration awake = waited.plusNanos(1_000 * pauseMicros);
+        if (pauseMicros == 0) {
+            connected(to, sink);
+        } else {
+            attemptAgain(to, sink, waited, awake);
         }
     }
 
@@ -232,7 +247,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
             return;
         }
         Optional<ConnectionRefusedException> refusal = hello().refuses(peer.hello())
-                .or(() -> host().refusalOf(peer.hello()).map(VirtualTransport::notAdmitted))
+                .or(() -> host().refusalOf(peer.hello().withoutSearch()).map(VirtualTransport::notAdmitted))
                 .or(() -> peer.host().refusalOf(hello()).map(VirtualTransport::notAdmitted));
         if (refusal.isPresent()) {
             fail(sink, refusal.get());
@@ -286,7 +301,8 @@ final class VirtualTransport implements Transport, Transport.Listener {
                     here.time,
                     network.lineOutOf(here.name),
                     network.lineInto(there.name),
-                    this::routeOfBuffer);
+                    this::routeOfBuffer,
+                    this::onPartCrossed);
         }
 
         void begin(Hello peer) {
@@ -310,6 +326,12 @@ final class VirtualTransport implements Transport, Transport.Listener {
         private Route routeOfBuffer() {
             Route route = outgoing();
             return here.dead || (route == Route.OPEN && !other().isOpen()) ? Route.BROKEN : route;
+        }
+
+        private void onPartCrossed() {
+            if (!here.dead && outgoing() == Route.OPEN) {
+                deliver(Inbound::receiving);
+            }
         }
 
         void drop() {
@@ -463,7 +485,11 @@ final class VirtualTransport implements Transport, Transport.Listener {
             End to = other();
             return Flux.create(sink -> {
                 Download download = new Download(to, sink);
-                send(request, node -> to.paced(node.pieces(request)).subscribe(download));
+                send(
+                        request,
+                        node -> to.paced(node.pieces(request))
+                                .takeUntilOther(to.onClose())
+                                .subscribe(download));
                 sink.onRequest(more -> send(node -> download.request(more)));
                 sink.onCancel(() -> send(node -> download.cancel()));
             });

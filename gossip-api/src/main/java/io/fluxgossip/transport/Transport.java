@@ -133,6 +133,14 @@ public interface Transport {
 
         /** The connection takes another notice. */
         void ready();
+
+        /**
+         * Reports that bytes have arrived which end within a message. The node then takes the peer for alive, and its
+         * answers for late instead of lost. A transport that omits this works too, unless a message takes seconds.
+         *
+         * @since 0.1.0
+         */
+        default void receiving() {}
     }
 
     /** Counts the bytes that a transport sends and receives. */

@@ -11,6 +11,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Dissemination;
@@ -18,7 +19,6 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.testing.SimulatedCluster;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -188,13 +188,12 @@ class FewHoldersTest {
     }
 
     private static long bytesAllocatedByWrites(SimulatedCluster cluster, Topic<String, String> topic) {
-        com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        for (int i = 0; i < 500; i++) {
-            topic.put("tea", "price " + i).subscribe();
-            cluster.advance(Duration.ofMillis(3));
-        }
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        return Allocations.of(() -> {
+            for (int i = 0; i < 500; i++) {
+                topic.put("tea", "price " + i).subscribe();
+                cluster.advance(Duration.ofMillis(3));
+            }
+        });
     }
 
     @Test

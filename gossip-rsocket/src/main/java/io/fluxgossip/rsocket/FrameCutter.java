@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntSupplier;
@@ -38,8 +40,14 @@ final class FrameCutter extends LengthFieldBasedFrameDecoder {
 
     private final IntSupplier maxFrameBytes;
 
-    private FrameCutter(IntSupplier maxFrameBytes) {
+    private final Runnable onPart;
+
+    /** Whether bytes have reached this handler during the current reads from the socket. */
+    private boolean hasRead;
+
+    private FrameCutter(IntSupplier maxFrameBytes, Runnable onPart) {
         super(Integer.MAX_VALUE, 0, LENGTH_BYTES, 0, 0);
+        this.onPart = onPart;
         this.maxFrameBytes = maxFrameBytes;
         setCumulator(FrameCutter::append);
     }
@@ -48,12 +56,29 @@ final class FrameCutter extends LengthFieldBasedFrameDecoder {
      * Creates the decoder for a channel, and sets the sizes of the channel's read buffers.
      *
      * @param maxFrameBytes returns the current limit, which is lower until the peer has introduced itself
+     * @param onPart runs when the bytes that have arrived end within a frame, or within a record of TLS
      */
-    static FrameCutter of(Channel channel, IntSupplier maxFrameBytes) {
+    static FrameCutter of(Channel channel, IntSupplier maxFrameBytes, Runnable onPart) {
         channel.config()
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(
                         MIN_READ_BUFFER_BYTES, INITIAL_READ_BUFFER_BYTES, MAX_READ_BUFFER_BYTES));
-        return new FrameCutter(maxFrameBytes);
+        return new FrameCutter(maxFrameBytes, onPart);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        hasRead = true;
+        super.channelRead(context, bytes);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        boolean isWithinRecord = !hasRead && context.pipeline().get(SslHandler.class) != null;
+        hasRead = false;
+        if (isWithinRecord || actualReadableBytes() > 0) {
+            onPart.run();
+        }
+        super.channelReadComplete(context);
     }
 
     /** Appends the bytes of one read to those that have not been decoded yet. */

@@ -181,7 +181,8 @@ final class HelloHandshake {
                 .or(() -> hello.refuses(greeting.hello()))
                 .or(() -> checkIdentity(greeting.hello()))
                 .<Frame>map(Frame.Refusal::new)
-                .orElseGet(() -> new Frame.Welcome(hello, proof == null ? Bytes.EMPTY : proof.opening()));
+                .orElseGet(
+                        () -> new Frame.Welcome(hello.withoutSearch(), proof == null ? Bytes.EMPTY : proof.opening()));
     }
 
     /**

@@ -107,7 +107,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.rateLimit = rateLimit;
         this.requestLimiter = new RequestLimiter(spec, traffic::refused, this::expel);
         this.frameFilter = context.newFrameFilter(this);
-        socket.addHandlerLast(FrameCutter.of(socket.channel(), frameFilter::maxFrameBytes))
+        socket.addHandlerLast(FrameCutter.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
                 .addHandlerLast(frameFilter)
                 .addHandlerLast(writeReadiness);
         this.framed = new FramedSocket(
@@ -162,6 +162,13 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     @Override
     public Transport.@Nullable Inbound inbound() {
         return handshakeState.inbound();
+    }
+
+    private void onPartReceived() {
+        Transport.Inbound node = handshakeState.inbound();
+        if (node != null) {
+            node.receiving();
+        }
     }
 
     // Handshake

@@ -2,9 +2,12 @@ package io.fluxgossip.rsocket;
 
 import io.fluxgossip.node.loop.RealTimer;
 import io.fluxgossip.protocol.message.Delta;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
+import reactor.util.Loggers;
 
 /**
  * Netty handler that lets the writers of a connection wait, in order, until the socket has room for more data. RSocket
@@ -24,6 +28,11 @@ import reactor.netty.Connection;
  * within a notification of Netty, since writing during a flush would re-enter the flush.
  */
 final class WriteReadiness extends ChannelInboundHandlerAdapter {
+
+    /**
+     * Unsent bytes that Linux accepts. A backlog beyond that stays in the store, where newer values replace older ones.
+     */
+    private static final long MAX_UNSENT_BYTES = 16 << 10;
 
     private final Connection socket;
     private final PushPauses pauses = new PushPauses(System.nanoTime());
@@ -41,6 +50,18 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
         this.socket = socket;
         this.loop = socket.channel().eventLoop();
         this.onReady = onReady;
+        limitUnsentBytes(socket.channel());
+    }
+
+    private static void limitUnsentBytes(Channel channel) {
+        if (!(channel instanceof AbstractNioChannel) && channel instanceof EpollSocketChannel epoll) {
+            try {
+                epoll.config().setTcpNotSentLowAt(MAX_UNSENT_BYTES);
+            } catch (ChannelException unsupported) {
+                Loggers.getLogger(WriteReadiness.class)
+                        .debug("TCP_NOTSENT_LOWAT cannot be set: {}", unsupported.toString());
+            }
+        }
     }
 
     /**

@@ -236,6 +236,10 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
         others.connect(this, connect.peer());
     }
 
+    /** Connections of this network are never silent by themselves, so a new one would change nothing. */
+    @Override
+    public void renew(Effect.Renew renew) {}
+
     void unreachable(NodeId peer, boolean isRefused) {
         at(world.micros(), () -> carryOut("unreachable", peer, core.unreachable(now(), peer, isRefused)));
     }

@@ -14,6 +14,7 @@ import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.FigureLine;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Turns;
+import io.fluxgossip.benchmarks.ledger.ThinLineChart;
 import io.fluxgossip.benchmarks.libraries.Library;
 import io.fluxgossip.benchmarks.processes.ProcessRuns;
 import io.fluxgossip.benchmarks.released.ReleaseRuns;
@@ -430,6 +431,20 @@ public final class Main {
                             .toList());
         }
         out.write(ModeTable.of(results));
+    }
+
+    @Command(
+            name = "thin-line",
+            description = "Simulate each mode on a thin line, and draw staleness against offered load.")
+    void thinLine(
+            @Option(
+                            names = "--picture",
+                            paramLabel = "<file>",
+                            defaultValue = "docs/thin-line.svg",
+                            description = "File of the picture (default: ${DEFAULT-VALUE}).")
+                    Path picture)
+            throws IOException {
+        Files.writeString(picture, ThinLineChart.svg(System.err::println));
     }
 
     @Command(description = "Simulate the messages, bytes and time of one update, for each dissemination strategy.")

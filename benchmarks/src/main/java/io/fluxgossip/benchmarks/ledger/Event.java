@@ -55,7 +55,19 @@ public enum Event {
     MANY_ROOMS_ASYNC(cluster -> FewHolders.staleness(cluster, Scenarios.ASYNC, 24), 3, 100),
     JOIN_WITH_STATE(Scenarios::joinWithState, 3, 40),
     LINE_OUTAGE(ThinLine::outage, 3, 6),
-    LINE_BUSIEST_KEY(ThinLine::busiestKey, 3, 6);
+    LINE_BUSIEST_KEY(ThinLine::busiestKey, 3, 6),
+    LINE_SYNC_50_NEAR(ThinLine.loaded(Mode.sync(), 50, 2), 3, 6, 40),
+    LINE_SYNC_50_FAR(ThinLine.loaded(Mode.sync(), 50, 200), 3, 6, 40),
+    LINE_SYNC_75_NEAR(ThinLine.loaded(Mode.sync(), 75, 2), 3, 6, 40),
+    LINE_SYNC_75_FAR(ThinLine.loaded(Mode.sync(), 75, 200), 3, 6, 40),
+    LINE_SYNC_300_NEAR(ThinLine.loaded(Mode.sync(), 300, 2), 3, 6, 40),
+    LINE_SYNC_300_FAR(ThinLine.loaded(Mode.sync(), 300, 200), 3, 6, 40),
+    LINE_ASYNC_50_NEAR(ThinLine.loaded(Scenarios.ASYNC, 50, 2), 3, 6, 40),
+    LINE_ASYNC_50_FAR(ThinLine.loaded(Scenarios.ASYNC, 50, 200), 3, 6, 40),
+    LINE_ASYNC_75_NEAR(ThinLine.loaded(Scenarios.ASYNC, 75, 2), 3, 6, 40),
+    LINE_ASYNC_75_FAR(ThinLine.loaded(Scenarios.ASYNC, 75, 200), 3, 6, 40),
+    LINE_ASYNC_300_NEAR(ThinLine.loaded(Scenarios.ASYNC, 300, 2), 3, 6, 40),
+    LINE_ASYNC_300_FAR(ThinLine.loaded(Scenarios.ASYNC, 300, 200), 3, 6, 40);
 
     private final boolean hasFault;
     private final Consumer<MeteredCluster> scenario;

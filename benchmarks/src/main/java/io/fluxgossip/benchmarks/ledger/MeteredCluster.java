@@ -185,6 +185,11 @@ final class MeteredCluster implements AutoCloseable {
         cluster.latency(time.dividedBy(2));
     }
 
+    /** Sets the round trip between one node and all others, whose own stays at 2 ms. */
+    void roundTrip(GossipNode node, int millis) {
+        hooks.multiplyLatency(node.id().name(), millis / 2);
+    }
+
     // Time
 
     void run(double seconds) {

@@ -5,8 +5,8 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
-import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -21,11 +21,17 @@ final class ThinLine {
     private static final int PUSH_BYTES = 1_150;
 
     private static final int MEGABIT = 125_000;
+    private static final int KEYS = 500;
+    private static final int OUTAGE_SECONDS = 5;
 
     private final MeteredCluster cluster;
     private final Topic<String, Sample> written;
     private final GossipNode far;
     private final Staleness staleness;
+
+    /** The staleness on up to four nodes without a limit, which is the delay of the mode. */
+    private final Staleness nearStaleness;
+
     private final Copies copies = new Copies();
     private final int bytesPerSecond;
     private long writes;
@@ -33,15 +39,23 @@ final class ThinLine {
     private ThinLine(MeteredCluster cluster, Mode mode, int bytesPerSecond, int roundTripMillis) {
         TopicSpec<String, Sample> spec =
                 TopicSpec.of("state", Codec.utf8(), Sample.CODEC).mode(mode);
-        cluster.roundTrip(Duration.ofMillis(roundTripMillis));
+
         cluster.settle(node -> node.topic(spec));
         this.cluster = cluster;
         this.bytesPerSecond = bytesPerSecond;
         this.written = cluster.nodes().get(0).topic(spec);
         this.far = cluster.nodes().get(cluster.size() - 1);
         this.staleness = new Staleness(cluster::seconds);
+        cluster.roundTrip(far, roundTripMillis);
+        cluster.run(10);
+        cluster.begin();
         cluster.bandwidth(far, bytesPerSecond);
         cluster.onMessage(copies);
+        this.nearStaleness = new Staleness(cluster::seconds);
+        for (GossipNode near : cluster.nodes().subList(1, Math.min(5, cluster.size() - 1))) {
+            Staleness.Subscriber ofNear = nearStaleness.subscriber(key -> true);
+            Sample.putBy(near.topic(spec).changes()).subscribe(sample -> ofNear.shows(sample.key(), sample.number()));
+        }
         Staleness.Subscriber subscriber = staleness.subscriber(key -> true);
         Sample.putBy(far.topic(spec).changes())
                 .doOnNext(sample -> copies.onNewEntry(far, sample))
@@ -72,6 +86,59 @@ final class ThinLine {
         line.recordFigures();
     }
 
+    /**
+     * Returns a scenario on 2 Mbit/s. Below 100 %, new keys are written for 10 s, through an outage of 5 s, and until
+     * the backlog is gone. Above it, 500 keys and a busiest one change for 30 s.
+     */
+    static Consumer<MeteredCluster> loaded(Mode mode, int percent, int roundTripMillis) {
+        return cluster -> {
+            ThinLine line = new ThinLine(cluster, mode, 2 * MEGABIT, roundTripMillis);
+
+            if (percent < 100) {
+                line.recover(percent / 100.0);
+            } else {
+                line.overload(percent / 100.0);
+            }
+            line.recordFigures();
+        };
+    }
+
+    private void recover(double load) {
+        LongFunction<String> newKeys = number -> "key-" + number;
+        write(10, load, newKeys);
+        cluster.silence(far);
+        write(OUTAGE_SECONDS, load, newKeys);
+        cluster.heal();
+        double healed = cluster.seconds();
+        while (staleness.currentSeconds() > 0.5 + nearStaleness.longestSeconds() && cluster.seconds() < healed + 60) {
+            write(0.25, load, newKeys);
+        }
+        cluster.record("seconds-until-caught-up", cluster.seconds() - healed);
+        cluster.record("seconds-of-spare-bandwidth", OUTAGE_SECONDS * load / (1 - load));
+    }
+
+    private void overload(double load) {
+        changeKeys(30, load);
+        double topicSeconds = (double) KEYS * PUSH_BYTES / bytesPerSecond;
+        cluster.record(
+                "staleness-in-topic-times",
+                (staleness.longestSeconds() - nearStaleness.longestSeconds()) / topicSeconds);
+    }
+
+    private void changeKeys(double seconds, double load) {
+        SplittableRandom random = new SplittableRandom(1);
+        write(seconds, load, number -> number % 70 == 0 ? "busiest" : "key-" + random.nextInt(KEYS));
+    }
+
+    /** Returns the staleness in seconds among three nodes, while 500 keys change at this share of 2 Mbit/s. */
+    static double stalenessAt(Mode mode, double load) {
+        try (MeteredCluster cluster = new MeteredCluster(3, 1, Cuts.BREAKING)) {
+            ThinLine line = new ThinLine(cluster, mode, 2 * MEGABIT, 100);
+            line.changeKeys(30, load);
+            return line.staleness.longestSeconds();
+        }
+    }
+
     /** @param load the share of the line that the writes would take if each was pushed */
     private void write(double seconds, double load, LongFunction<String> keys) {
         double pause = PUSH_BYTES / (load * bytesPerSecond);
@@ -79,12 +146,14 @@ final class ThinLine {
             writes++;
             Sample sample = new Sample(keys.apply(writes), writes, VALUE_BYTES);
             staleness.written(sample.key(), sample.number());
+            nearStaleness.written(sample.key(), sample.number());
             written.put(sample.key(), sample).subscribe();
         }
     }
 
     private void recordFigures() {
         cluster.record("staleness-seconds", staleness.longestSeconds());
+        cluster.record("staleness-seconds-of-others", nearStaleness.longestSeconds());
         cluster.record("copies", copies.of(far));
     }
 }

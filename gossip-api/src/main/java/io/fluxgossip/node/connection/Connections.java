@@ -4,6 +4,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.ConnectionRefusedException;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.DroppedErrors;
 import io.fluxgossip.node.loop.Loop;
@@ -76,6 +77,11 @@ public final class Connections {
     public void setDialer(Dialer newDialer) {
         lastOwnAddress = newDialer.ownAddress();
         dialer = newDialer;
+    }
+
+    /** Returns the dialer; empty until the node listens. Safe from any thread. */
+    public Optional<Dialer> dialer() {
+        return Optional.ofNullable(dialer);
     }
 
     /** Returns this node's address if it has changed since the last call; empty otherwise. */
@@ -211,6 +217,24 @@ public final class Connections {
             loop.background().submitInput(now -> core.addressTaken(now, peer));
         } else {
             dial(peer, address, activeDialer);
+        }
+    }
+
+    /** Dials a peer whose connection is silent. If that succeeds, {@link #connected} replaces the old connection. */
+    public void renew(NodeId peer, String address) {
+        assert loop.isWithin();
+        Dialer activeDialer = dialer;
+        if (activeDialer != null && !address.isEmpty()) {
+            Mono.fromSupplier(() -> Address.parse(address))
+                    .flatMap(activeDialer::connect)
+                    .contextWrite(DroppedErrors.logAtDebugLevel())
+                    .subscribe(
+                            null,
+                            failure -> LOG.debug(
+                                    "{} cannot replace its silent connection to {}: {}",
+                                    loop.id(),
+                                    peer,
+                                    GossipException.reasonOf(failure)));
         }
     }
 

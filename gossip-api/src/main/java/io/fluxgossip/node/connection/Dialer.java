@@ -2,6 +2,7 @@ package io.fluxgossip.node.connection;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.RecentMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
@@ -33,8 +35,11 @@ public final class Dialer {
     /** The addresses to which a connection that this node has dialled is open. */
     private final Set<Address> connectedAddresses = ConcurrentHashMap.newKeySet();
 
-    /** Addresses whose failure has been logged. If there are too many, all are removed, and may be logged again. */
-    private final Set<Address> loggedFailures = ConcurrentHashMap.newKeySet();
+    /**
+     * Whether the failure that was last logged for an address was a refusal. If there are too many, all are removed,
+     * and may be logged again.
+     */
+    private final Map<Address, Boolean> loggedFailures = new ConcurrentHashMap<>();
 
     /** The node that answered last at each dialled address. Beyond the limit, the oldest addresses are evicted. */
     private final Map<String, NodeId> lastNodeByAddress =
@@ -68,6 +73,11 @@ public final class Dialer {
         return connectedAddresses.contains(address);
     }
 
+    /** Returns the addresses that are being dialled. */
+    public Set<String> addressesInProgress() {
+        return attemptsInProgress.keySet().stream().map(Address::toString).collect(Collectors.toSet());
+    }
+
     /** Dials an address, or joins the attempt that is in progress, and emits the connection after the handshake. */
     public Mono<Transport.Connection> connect(Address address) {
         return Mono.defer(() -> isFinished ? Mono.never() : attemptsInProgress.computeIfAbsent(address, this::dial));
@@ -81,12 +91,16 @@ public final class Dialer {
         });
     }
 
-    /** Logs that an address cannot be reached, once until it is reached again. */
+    /**
+     * Logs that an address cannot be reached, once until it is reached again, and once more if a node refuses there.
+     */
     public void logFailureOnce(Address address, Throwable failure) {
         if (loggedFailures.size() >= MAX_REMEMBERED_ADDRESSES) {
             loggedFailures.clear();
         }
-        if (loggedFailures.add(address)) {
+        boolean isRefusal = failure instanceof ConnectionRefusedException;
+        if (loggedFailures.putIfAbsent(address, isRefusal) == null
+                || (isRefusal && loggedFailures.replace(address, false, true))) {
             LOG.warn("{} cannot connect to {}, retrying: {}", self, address, GossipException.reasonOf(failure));
         }
     }
@@ -101,7 +115,7 @@ public final class Dialer {
     private void onConnected(Address address, Transport.Connection connection) {
         connectedAddresses.add(address);
         lastNodeByAddress.put(address.toString(), connection.peer().node());
-        if (loggedFailures.remove(address)) {
+        if (loggedFailures.remove(address) != null) {
             LOG.info("{} reaches {} now", self, address);
         }
         connection

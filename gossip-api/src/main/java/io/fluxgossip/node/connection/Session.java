@@ -26,6 +26,15 @@ public final class Session {
     /** Age from which a connection is always replaced by a newer one to the same peer. */
     private static final long ESTABLISHED_MILLIS = 10_000;
 
+    /** Time without a message from which a connection is always replaced by a newer one. */
+    private static final long SILENT_MILLIS = 1_000;
+
+    /** Shortest time between two reports to the core that a message is arriving. */
+    private static final long PART_REPORT_MILLIS = 100;
+
+    /** Number of messages that may arrive in parts before an overdue answer. No send buffer holds more. */
+    private static final int MAX_MESSAGES_BEFORE_ANSWER = 128;
+
     private final Loop loop;
     private final Transport.Connection connection;
     private final NodeId peer;
@@ -34,6 +43,11 @@ public final class Session {
     private final AtomicInteger requestsInProgress = new AtomicInteger();
     private final RateLimiter limiter;
     private volatile long lastReceivedMillis;
+
+    // Written only by the thread of the connection.
+    private volatile long lastPartMillis;
+    private long partReportMillis;
+    private final AtomicInteger messagesInParts = new AtomicInteger();
 
     Session(Loop loop, Transport.Connection connection, Predicate<Session> isCurrentTest) {
         this.loop = loop;
@@ -63,6 +77,31 @@ public final class Session {
         lastReceivedMillis = nowMillis;
     }
 
+    /** Records a part of a message, and returns whether it is time to report that to the core. */
+    public boolean recordPartReceived(long nowMillis) {
+        if (lastReceivedMillis > lastPartMillis) {
+            messagesInParts.incrementAndGet();
+        }
+        lastPartMillis = nowMillis;
+        if (nowMillis - partReportMillis < PART_REPORT_MILLIS) {
+            return false;
+        }
+        partReportMillis = nowMillis;
+        return true;
+    }
+
+    /** Emits when no part of a message has arrived for this time, or so many messages that an awaited one is lost. */
+    public Mono<Long> whenStalled(Duration time) {
+        return Mono.defer(() -> {
+            int messagesAtStart = messagesInParts.get();
+            return Mono.delay(time, loop.timers())
+                    .repeat()
+                    .filter(tick -> loop.now() - lastPartMillis >= time.toMillis()
+                            || messagesInParts.get() - messagesAtStart >= MAX_MESSAGES_BEFORE_ANSWER)
+                    .next();
+        });
+    }
+
     /** Returns when the peer's last message arrived, by the loop's clock; at first, when the connection came up. */
     long lastReceivedMillis() {
         return lastReceivedMillis;
@@ -73,7 +112,8 @@ public final class Session {
      * only if both nodes have dialled at about the same time, and the node with the lower id has dialled this one.
      */
     boolean outranks(Session newer, long nowMillis) {
-        boolean isRecent = nowMillis - connectedAtMillis < ESTABLISHED_MILLIS;
+        boolean isRecent =
+                nowMillis - connectedAtMillis < ESTABLISHED_MILLIS && nowMillis - lastReceivedMillis < SILENT_MILLIS;
         return isRecent && dialingNode().compareTo(newer.dialingNode()) < 0;
     }
 
@@ -81,11 +121,13 @@ public final class Session {
         return connection.isOutbound() ? loop.id() : peer;
     }
 
-    /** Sends a request, and emits the answer. Fails if the answer is empty or does not arrive in time. */
+    /**
+     * Sends a request, and emits the answer. Fails if the answer is empty, or has {@linkplain #whenStalled stalled}.
+     */
     public Mono<Message.Answer> exchange(Message.Exchange exchange, Duration timeout) {
         return connection
                 .exchange(exchange)
-                .timeout(timeout, loop.timers())
+                .timeout(whenStalled(timeout))
                 .switchIfEmpty(Mono.error(() -> new IllegalStateException("the peer sent an empty answer")))
                 .contextWrite(DroppedErrors.logAtDebugLevel());
     }

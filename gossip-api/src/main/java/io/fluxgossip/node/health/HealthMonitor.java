@@ -70,8 +70,8 @@ public final class HealthMonitor {
     /** The reason for each topic that lacks room to become ready, by its name. */
     private final Map<String, String> incompleteTopics = new TreeMap<>();
 
-    /** Why singletons and shards do not run, by candidate. These reasons leave the state as it is. */
-    private final Map<String, String> idleWork = new TreeMap<>();
+    /** The reasons that leave the state as it is, by their subjects. */
+    private final Map<String, String> remarks = new TreeMap<>();
 
     public HealthMonitor(Members members, Joining joining, HeapBudget heapBudget, Loop loop) {
         this.loop = loop;
@@ -135,10 +135,10 @@ public final class HealthMonitor {
                         + ". Raise it, delete keys, or declare the topic partial()"));
     }
 
-    /** Sets why the work of a candidate does not run, for the next check; null if it does. */
-    public void setIdleWork(String candidate, @Nullable String reason) {
+    /** Sets a reason that leaves the state as it is, for the next check; null removes that of the subject. */
+    public void setRemark(String subject, @Nullable String reason) {
         assert loop.isWithin();
-        idleWork.compute(candidate, (same, earlier) -> reason);
+        remarks.compute(subject, (same, earlier) -> reason);
     }
 
     /** Returns whether topics have filled or freed their heap budget since the last check. */
@@ -224,9 +224,9 @@ public final class HealthMonitor {
      * joining, since each attempt to reach a seed can change those.
      */
     private void publish(State state, List<String> ofState, long nowMillis) {
-        List<String> reasons = idleWork.isEmpty()
+        List<String> reasons = remarks.isEmpty()
                 ? ofState
-                : Stream.concat(ofState.stream(), idleWork.values().stream()).toList();
+                : Stream.concat(ofState.stream(), remarks.values().stream()).toList();
         Health previous = health;
         boolean isSameState = state == previous.state();
         if (!isSameState || !reasons.equals(previous.reasons())) {

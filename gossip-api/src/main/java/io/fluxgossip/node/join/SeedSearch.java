@@ -58,12 +58,13 @@ public final class SeedSearch {
     private final RandomGenerator random;
 
     /** Null until the search has started. */
-    private @Nullable Dialer dialer;
+    private volatile @Nullable Dialer dialer;
 
-    private Map<Address, Seed> seeds = new LinkedHashMap<>();
+    /** Replaced as a whole, so that any thread may read it. */
+    private volatile Map<Address, Seed> seeds = new LinkedHashMap<>();
 
     /** Whether the source of the seeds has emitted a list of addresses, which may have been empty. */
-    private boolean hasAddressList;
+    private volatile boolean hasAddressList;
 
     /** The reason why the last lookup of the seeds failed; null if it succeeded. */
     private @Nullable String lookupFailure;
@@ -89,7 +90,7 @@ public final class SeedSearch {
         private int attemptsWhileAlone;
 
         /** The error of the last attempt; null if that succeeded, or the seed was not dialled yet. */
-        private @Nullable Throwable failure;
+        private volatile @Nullable Throwable failure;
 
         Seed(Address address) {
             this.address = address;
@@ -322,5 +323,17 @@ public final class SeedSearch {
                 .filter(seed -> !isSelf(seed) && memberAt(seed.address) == null)
                 .map(seed -> seed.address.toString())
                 .toList();
+    }
+
+    /** Returns whether a member has, or last answered at, the address of a seed. Safe from any thread. */
+    boolean isSeed(Member member, Dialer used) {
+        return seeds.keySet().stream()
+                .map(Address::toString)
+                .anyMatch(seed -> seed.equals(member.address()) || member.id().equals(used.lastNodeAt(seed)));
+    }
+
+    /** Returns whether the seeds are unknown yet, or include another node. Safe from any thread. */
+    boolean mayHaveOthers() {
+        return !hasAddressList || !seeds.values().stream().allMatch(this::isSelf);
     }
 }

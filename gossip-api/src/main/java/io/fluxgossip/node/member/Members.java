@@ -18,12 +18,12 @@ import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.protocol.table.TrieSnapshot;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -66,9 +66,8 @@ public final class Members {
     /** Whether this node belongs to a cluster. If so, every present member does too, since it has met this node. */
     private volatile boolean hasLocalNodeJoined;
 
-    /** The addresses of the last {@value #MAX_FORGOTTEN_MEMBERS} members that were forgotten after a failure. */
-    private final Set<String> forgottenAddresses =
-            Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_FORGOTTEN_MEMBERS)));
+    /** The last {@value #MAX_FORGOTTEN_MEMBERS} members that were forgotten after a failure, by address. */
+    private final Map<String, Member> forgotten = Collections.synchronizedMap(new RecentMap<>(MAX_FORGOTTEN_MEMBERS));
 
     /**
      * The numbers of the other members in each state. This node is not included.
@@ -160,7 +159,7 @@ public final class Members {
         states.remove(name);
         failureNanos.remove(name);
         if (member.state() == MemberStatus.FAILED) {
-            forgottenAddresses.add(member.address());
+            forgotten.put(member.address(), new Member(member.id(), member.address(), Map.of(), member.state()));
         }
         census = countMembers();
         incrementRevision();
@@ -169,9 +168,18 @@ public final class Members {
 
     /** Returns the addresses of members that were forgotten after a failure. They may be up behind a partition. */
     public List<String> forgottenAddresses() {
-        synchronized (forgottenAddresses) {
-            return List.copyOf(forgottenAddresses);
+        return List.copyOf(forgotten.keySet());
+    }
+
+    /** Returns the members that are suspected, have failed, or were forgotten after a failure. */
+    public List<Member> lost() {
+        List<Member> lost = new ArrayList<>(forgotten.values());
+        if (census.suspected() + census.failed() > 0) {
+            members.values().stream()
+                    .filter(member -> member.state() == MemberStatus.SUSPECTED || member.state() == MemberStatus.FAILED)
+                    .forEach(lost::add);
         }
+        return lost;
     }
 
     /** Returns the members that are alive or suspected; see {@link GossipNode#currentMembers}. */

@@ -10,7 +10,9 @@ import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.transport.TokenBucket;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -24,7 +26,7 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class Downloads {
 
-    /** Time after which a stream is abandoned if the peer has not sent its next piece. */
+    /** Time after which a stream is abandoned if its next piece is not even arriving. */
     private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(10);
 
     // Both limits leave room for exchanges.
@@ -47,7 +49,7 @@ final class Downloads {
     private final TokenBucket rate;
 
     private final Set<Message.Request> waiting = new LinkedHashSet<>();
-    private int openCount;
+    private final List<Download> open = new ArrayList<>();
     private boolean isRetryScheduled;
 
     Downloads(Loop loop, GossipCore core, Session session, Transport.Traffic traffic) {
@@ -60,13 +62,18 @@ final class Downloads {
 
     void add(Message.Request request) {
         assert loop.isWithin();
+        // Ends the streams that the core has given up. An equal one would be taken for the new one.
+        open.stream()
+                .filter(download -> download.request.equals(request) || !isWanted(download.request))
+                .toList()
+                .forEach(download -> download.end(/* isBroken= */ false));
         waiting.add(request);
         openWaiting();
     }
 
     private void openWaiting() {
         assert loop.isWithin();
-        while (openCount < MAX_OPEN && !waiting.isEmpty() && !isRetryScheduled) {
+        while (open.size() < MAX_OPEN && !waiting.isEmpty() && !isRetryScheduled) {
             Message.Request request = waiting.iterator().next();
             if (!isWanted(request)) {
                 waiting.remove(request);
@@ -90,12 +97,13 @@ final class Downloads {
     }
 
     private void open(Message.Request request) {
-        openCount++;
+        Download download = new Download(request);
+        open.add(download);
         session.connection()
                 .pieces(request)
-                .timeout(PIECE_TIMEOUT, loop.timers())
+                .timeout(session.whenStalled(PIECE_TIMEOUT), piece -> session.whenStalled(PIECE_TIMEOUT))
                 .contextWrite(DroppedErrors.logAtDebugLevel())
-                .subscribe(new Download(request));
+                .subscribe(download);
     }
 
     /**
@@ -170,7 +178,7 @@ final class Downloads {
             if (!hasEnded) {
                 hasEnded = true;
                 cancel();
-                openCount--;
+                open.remove(this);
                 if (isBroken && session.isCurrent()) {
                     loop.perform(core.streamBroken(loop.now(), session.peer(), request));
                 }

@@ -158,6 +158,7 @@ public final class Pipeline implements Effect.Handler {
                 TopicList topics = topicLists.apply(session.peer(), exchange.listsTopicsAfter());
                 return new Message.Answer(List.of(), false, List.of(), PiggybackedUpdates.NONE, 0, topics);
             }
+            session.recordMessageReceived(loop.now());
             Answered answered = core.answer(loop.now(), session.peer(), exchange);
             loop.perform(answered.effects());
 
@@ -172,7 +173,8 @@ public final class Pipeline implements Effect.Handler {
                     .flatMapMany(reader -> loop.background()
                             .internalCall(() -> reader.next(loop.now()))
                             .repeat()
-                            .takeUntil(Message.Piece::last)));
+                            .takeUntil(Message.Piece::last)
+                            .doFinally(end -> loop.background().run(reader::close))));
         }
 
         /**
@@ -182,6 +184,13 @@ public final class Pipeline implements Effect.Handler {
         @Override
         public void ready() {
             loop.submitFirst(now -> session.isCurrent() ? core.ready(now, session.peer()) : List.of());
+        }
+
+        @Override
+        public void receiving() {
+            if (session.recordPartReceived(loop.now())) {
+                loop.submitUpdate(now -> session.isCurrent() ? core.receiving(now, session.peer()) : List.of());
+            }
         }
     }
 
@@ -263,6 +272,11 @@ public final class Pipeline implements Effect.Handler {
     @Override
     public void connect(Effect.Connect connect) {
         connections.open(connect.peer(), connect.address());
+    }
+
+    @Override
+    public void renew(Effect.Renew renew) {
+        connections.renew(renew.peer(), renew.address());
     }
 
     @Override

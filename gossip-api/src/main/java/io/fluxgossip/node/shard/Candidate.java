@@ -281,7 +281,7 @@ final class Candidate<K, V> {
                 log.write(obstacle);
             }
             reportedObstacle = obstacle;
-            node.host.setIdleWork(id, obstacle == null ? null : describe(obstacle));
+            node.host.setRemark(id, obstacle == null ? null : describe(obstacle));
         }
     }
 

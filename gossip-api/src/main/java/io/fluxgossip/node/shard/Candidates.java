@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,7 +42,7 @@ public final class Candidates {
     private final GossipNode node;
     final Host host;
 
-    private final Set<Candidate<?, ?>> running = ConcurrentHashMap.newKeySet();
+    private final Set<Candidate<?, ?>> running = new CopyOnWriteArraySet<>();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final AtomicLong lastNumber = new AtomicLong();
     private volatile boolean isLeaving;
@@ -61,7 +62,7 @@ public final class Candidates {
         void onNewWork(String name);
 
         /** Sets why the work of a candidate does not run; null if it does. */
-        void setIdleWork(String candidate, @Nullable String reason);
+        void setRemark(String candidate, @Nullable String reason);
     }
 
     public Candidates(Loop loop, GossipNode node, Members members, Host host) {

@@ -96,6 +96,16 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
+    void onSecondSource(NodeId peer) {
+        forwardingStrategy().onSecondSource(peer);
+    }
+
+    @Override
+    void announceCollected() {
+        tree.announceCollected();
+    }
+
+    @Override
     void onGraft(NodeId from) {
         tree.onGraft(from);
     }

@@ -34,7 +34,11 @@ final class Flooding extends Strategy {
     @Override
     void onSegmentReceived(NodeId origin, long oldWatermark, int changes, RunSource source) {
         for (NodeId peer : neighbours()) {
-            targets.schedulePush(peer, topic, origin, source.cursorFor(peer, oldWatermark), changes);
+            if (source.isCatchUp()) {
+                targets.offer(peer, topic, origin, source.cursorFor(peer, oldWatermark));
+            } else {
+                targets.schedulePush(peer, topic, origin, source.cursorFor(peer, oldWatermark), changes);
+            }
         }
     }
 

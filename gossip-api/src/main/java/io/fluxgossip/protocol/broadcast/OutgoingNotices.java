@@ -153,7 +153,9 @@ final class OutgoingNotices {
         }
         NavigableMap<NodeId, Long> held = new TreeMap<>();
         next.origins().forEach(origin -> held.put(origin, topic.replica().watermark(origin)));
-        return new Message.Announce(
-                topic.name(), new Digest(held), strategies.apply(topic).hopCount(held.keySet()));
+        int hops = next.purpose() == Message.Announce.Purpose.REPORT
+                ? strategies.apply(topic).hopCount(held.keySet())
+                : 0;
+        return new Message.Announce(topic.name(), new Digest(held), hops, next.purpose());
     }
 }

@@ -29,4 +29,10 @@ public interface PullRequests {
 
     /** Compares a topic with a peer, as soon as that is connected and idle. */
     void compareSoon(NodeId peer, OpenTopic topic);
+
+    /**
+     * Returns whether missing writes of an origin are on their way, so that they must not be requested. If they seem to
+     * wait behind other pushes, asks their sender to confirm that.
+     */
+    boolean checkArriving(OpenTopic topic, NodeId origin);
 }

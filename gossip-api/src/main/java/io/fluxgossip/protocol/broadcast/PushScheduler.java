@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.receipt.ReceiptRequester;
 import io.fluxgossip.protocol.topic.Holders;
@@ -40,6 +41,9 @@ import java.util.Objects;
  */
 public final class PushScheduler {
 
+    /** Bytes by which each origin raises the size from which entries are offered, since offer and request name it. */
+    private static final int OFFER_BYTES = 256;
+
     private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
@@ -52,6 +56,8 @@ public final class PushScheduler {
     private final RequiredPeers requiredPeers = new RequiredPeers();
     private final OutgoingNotices notices;
     private final TrailingAnnouncements trailing;
+
+    private boolean hasLeft;
 
     public PushScheduler(
             CoreContext context,
@@ -133,6 +139,15 @@ public final class PushScheduler {
         strategyOf(topic).onPrune(from);
     }
 
+    /** Handles a peer that pushes a backlog which another peer is delivering too. */
+    public void onSecondSource(NodeId peer, OpenTopic topic) {
+        strategyOf(topic).onSecondSource(peer);
+    }
+
+    public void announceCollected(OpenTopic topic) {
+        strategyOf(topic).announceCollected();
+    }
+
     /**
      * Chooses the peers of a topic again. Those that take the place of a lost recipient may lack the updates that were
      * meant for it, so this node compares the topic with them.
@@ -161,7 +176,8 @@ public final class PushScheduler {
 
     /** Requests updates that peers have announced and that have not arrived in time. */
     public void requestOverdue(OpenTopic topic) {
-        topic.missingUpdates().requestOverdue(strategyOf(topic)::requestOverdue);
+        topic.missingUpdates()
+                .requestOverdue(origin -> pulls.checkArriving(topic, origin), strategyOf(topic)::requestOverdue);
     }
 
     /** Announces the histories of a topic that have had no push for a while, in case their last push was lost. */
@@ -252,7 +268,13 @@ public final class PushScheduler {
                                 origin,
                                 peerWatermark,
                                 topic.replica().watermark(origin)));
-        if (topic.mode().pushes() && !topic.holders().observers().contains(from.peer())) {
+        if (announce.purpose() == Purpose.QUERY) {
+            held.watermarks().keySet().stream()
+                    .filter(origin -> topic.replica().watermark(origin) > 0)
+                    .forEach(origin -> outbox.announce(from, topic.name(), origin, Purpose.OFFER));
+        } else if (announce.purpose() == Purpose.REPORT
+                && topic.mode().pushes()
+                && !topic.holders().observers().contains(from.peer())) {
             strategyOf(topic).onAnnouncement(from, held, announce.hops());
         } else {
             pulls.pullMissing(from.peer(), topic, held);
@@ -268,16 +290,29 @@ public final class PushScheduler {
      * Pushes what an exchange has shown that a peer lacks, by moving its cursors back. A peer that reports the same
      * watermark repeatedly seems to refuse the entries, so they are sent only at the 1st, 2nd, 4th, 8th... report.
      *
+     * <p>Bulk is only offered, since the peer alone knows whether it is receiving the entries from another node.
+     *
      * @param lacking the peer's watermarks of the origins in which it is behind
      */
     public void sendLacking(PeerLink link, OpenTopic topic, Digest lacking) {
         PushQueue queue = link.pushes();
         queue.sendCursors(topic.name()); // creates an empty set of cursors if the topic has none
+        boolean isOffered = mayOffer(link.peer(), topic)
+                && topic.replica()
+                        .deltaBuilder()
+                        .hasBytesAfter(
+                                lacking,
+                                PushQueue.BULK_BYTES
+                                        + OFFER_BYTES * lacking.watermarks().size());
         lacking.watermarks().forEach((origin, peerWatermark) -> {
             boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark
                     && context.role().sends(context.self(), origin);
             if (isPeerBehind && queue.isWorthSending(topic.name(), origin, peerWatermark)) {
-                queue.lower(topic.name(), origin, peerWatermark);
+                if (isOffered) {
+                    queue.announce(topic.name(), origin, Purpose.OFFER);
+                } else if (!queue.isWorkingOff(topic.name(), origin)) {
+                    queue.lower(topic.name(), origin, peerWatermark);
+                }
             }
         });
         queue.release(topic.name());
@@ -291,6 +326,20 @@ public final class PushScheduler {
      */
     public void sendLacking(PeerLink link, OpenTopic topic, Digest lacking, boolean skipRecent) {
         sendLacking(link, topic, skipRecent ? topic.missingUpdates().withoutRecent(lacking) : lacking);
+    }
+
+    /** A node that has left cannot serve a request, and an observer may end at any time. */
+    private boolean mayOffer(NodeId peer, OpenTopic topic) {
+        return topic.mayPull()
+                && context.config().pulls()
+                && !context.isObserver()
+                && !hasLeft
+                && nodes.capabilitiesOf(peer).offers();
+    }
+
+    /** Records that this node has told the members that it has left. */
+    public void onLeft() {
+        hasLeft = true;
     }
 
     // Connections

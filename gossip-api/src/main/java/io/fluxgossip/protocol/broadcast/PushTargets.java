@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
+import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.topic.AdaptiveWindow;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.HashMap;
@@ -64,9 +65,14 @@ public final class PushTargets {
 
     /** Queues an announcement: this node's watermark of an origin, without the entries. */
     public void announce(NodeId peer, OpenTopic topic, NodeId origin) {
-        PeerLink link = links.to(peer);
-        link.pushes().announce(topic.name(), origin);
-        outbox.wake(link);
+        outbox.announce(links.to(peer), topic.name(), origin, Purpose.REPORT);
+    }
+
+    /** Lets a peer fetch the writes of an origin after {@code cursor}, if there are any and it lacks them. */
+    void offer(NodeId peer, OpenTopic topic, NodeId origin, long cursor) {
+        if (cursor < topic.replica().watermark(origin)) {
+            outbox.announce(links.to(peer), topic.name(), origin, Purpose.OFFER);
+        }
     }
 
     /** Queues a prune: a request that the peer stop pushing this topic to this node. */

@@ -2,10 +2,14 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination.Tree;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Topology;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Capabilities;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.SparseSet;
+import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.HashRings;
@@ -52,6 +56,9 @@ final class PushTree extends Strategy {
     /** Number of hops that a lazy neighbour must save to replace the parent. */
     private static final int MIN_HOPS_SAVED = 4;
 
+    /** Shortest time between two announcements of an origin that writes all the time. */
+    private static final long ANNOUNCEMENT_MILLIS = 100;
+
     private final ConnectionPool links;
     private final KnownNodes nodes;
     private final Tree tree;
@@ -70,6 +77,14 @@ final class PushTree extends Strategy {
     private @Nullable NodeId shapingOrigin;
 
     private long lastShapedMillis;
+
+    /** The origins that have been announced in the current period of {@link #ANNOUNCEMENT_MILLIS}. */
+    private final Set<NodeId> announced = new SparseSet<>();
+
+    private long periodEndMillis;
+
+    /** The origins that have had further updates in that period, and are announced at its end. */
+    private final Set<NodeId> collected = new SparseSet<>();
 
     /** The parent from which an update arrived, the number of connections over which it has travelled, and when. */
     private record Route(NodeId from, int hops, long arrivalMillis) {}
@@ -93,7 +108,7 @@ final class PushTree extends Strategy {
     @Override
     void onLocalWrite(long oldWatermark, int changes) {
         tryToShapeTree(topic.writer());
-        pushOrAnnounce(topic.writer(), oldWatermark, changes, new RunSource(null, 0, 0));
+        pushOrAnnounce(topic.writer(), oldWatermark, changes, new RunSource(null, 0, 0, /* isCatchUp= */ false));
     }
 
     @Override
@@ -113,13 +128,69 @@ final class PushTree extends Strategy {
     }
 
     private void pushOrAnnounce(NodeId origin, long oldWatermark, int changes, RunSource source) {
+        List<NodeId> receivers = neighbours();
         long watermark = topic.replica().watermark(origin);
-        for (NodeId peer : neighbours()) {
-            if (!lazyPeers.contains(peer)) {
-                targets.schedulePush(peer, topic, origin, source.cursorFor(peer, oldWatermark), changes);
-            } else if (!peer.equals(source.peer()) || source.peerWatermark() < watermark) {
-                targets.announce(peer, topic, origin);
+        boolean isAnnouncedNow = !lazyPeers.isEmpty() && announceOrCollect(origin);
+        // Until the tree is pruned, a node receives each update from all its neighbours.
+        boolean isTooLargeToRisk = changes == 1 && exceedsOnePush(origin, watermark);
+        for (NodeId peer : receivers) {
+            long cursor = source.cursorFor(peer, oldWatermark);
+            if (lazyPeers.contains(peer)) {
+                if (isAnnouncedNow && cursor < watermark) {
+                    targets.announce(peer, topic, origin);
+                }
+            } else if (source.isCatchUp()
+                    || (isTooLargeToRisk && nodes.capabilitiesOf(peer).offers())) {
+                targets.offer(peer, topic, origin, cursor);
+            } else {
+                targets.schedulePush(peer, topic, origin, cursor, changes);
             }
+        }
+    }
+
+    private boolean exceedsOnePush(NodeId origin, long timestamp) {
+        int pushBytes = context.config().deltaBytes();
+        Entry entry = topic.config().limits().maxEntryBytes() > pushBytes
+                        && context.config().pulls()
+                ? topic.replica().find(new Version(timestamp, origin))
+                : null;
+        return entry != null && entry.payloadBytes() > pushBytes;
+    }
+
+    /** Returns true for the first update of an origin in a period, and otherwise has it announced at the end. */
+    private boolean announceOrCollect(NodeId origin) {
+        if (context.nowMillis() >= periodEndMillis && collected.isEmpty()) {
+            beginPeriod();
+        }
+        if (announced.add(origin)) {
+            return true;
+        }
+        if (collected.isEmpty()) {
+            context.arm(
+                    Timer.of(Timer.Kind.COLLECTED_ANNOUNCEMENTS, topic.name()), periodEndMillis - context.nowMillis());
+        }
+        collected.add(origin);
+        return false;
+    }
+
+    private void beginPeriod() {
+        announced.clear();
+        periodEndMillis = context.nowMillis() + ANNOUNCEMENT_MILLIS;
+    }
+
+    @Override
+    void announceCollected() {
+        List<NodeId> lazy = neighbours().stream().filter(lazyPeers::contains).toList();
+        collected.forEach(origin -> announceTo(lazy, origin, context.self()));
+        beginPeriod();
+        announced.addAll(collected);
+        collected.clear();
+    }
+
+    @Override
+    void onSecondSource(NodeId peer) {
+        if (!isJustPruned(peer)) {
+            prune(peer);
         }
     }
 
@@ -220,6 +291,8 @@ final class PushTree extends Strategy {
     @Override
     void onPrune(NodeId from) {
         lazyPeers.add(from);
+        Optional.ofNullable(links.up(from))
+                .ifPresent(link -> link.pushes().abandonBacklog(topic.name(), context.nowMillis()));
     }
 
     @Override

@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param peer the sender; null if this node wrote the segment, or if the connection has closed
  * @param peerWatermark the timestamp up to which the sender holds that history without a gap; 0 if unknown
  * @param hops the number of connections over which the newest entry has travelled; 0 if unknown
+ * @param isCatchUp whether this node has fetched the segment because it was new or far behind. Its neighbours probably
+ *     hold the entries, so those are offered instead of pushed
  */
-public record RunSource(@Nullable NodeId peer, long peerWatermark, int hops) {
+public record RunSource(@Nullable NodeId peer, long peerWatermark, int hops, boolean isCatchUp) {
 
     /**
      * Returns the timestamp after which the history is to be pushed to a receiver: this node's watermark before the

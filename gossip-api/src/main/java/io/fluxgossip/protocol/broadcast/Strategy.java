@@ -82,6 +82,12 @@ abstract class Strategy {
     /** Handles pushed segments that contained nothing new for this node. */
     void onDuplicates(PeerLink from, List<Run> duplicates, boolean hasHopCount) {}
 
+    /** Handles a peer that pushes a backlog which another peer is delivering too. */
+    void onSecondSource(NodeId peer) {}
+
+    /** Sends the announcements that {@link PushTree} has collected. */
+    void announceCollected() {}
+
     /** Handles an announcement of a peer's watermarks; by default, requests the writes that this node lacks. */
     void onAnnouncement(PeerLink from, Digest held, int hops) {
         pulls.pullMissing(from.peer(), topic, held);

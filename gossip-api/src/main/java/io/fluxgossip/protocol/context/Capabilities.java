@@ -15,10 +15,11 @@ public record Capabilities(long bits) {
     public static final long DELETES_REPLACED_CELLS = 1 << 3;
     public static final long USES_RINGS = 1 << 4;
     public static final long REPORTS_TOPICS = 1 << 5;
+    public static final long OFFERS = 1 << 6;
 
     /** The capabilities of this version. */
-    public static final Capabilities OWN =
-            new Capabilities(RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS | REPORTS_TOPICS);
+    public static final Capabilities OWN = new Capabilities(
+            RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS | REPORTS_TOPICS | OFFERS);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -48,5 +49,10 @@ public record Capabilities(long bits) {
     /** Whether the member names in its answers the topics that it has not opened, and takes that back when it does. */
     public boolean reportsTopics() {
         return (bits & REPORTS_TOPICS) != 0;
+    }
+
+    /** Whether the member fetches offered entries, and answers a query with an offer. */
+    public boolean offers() {
+        return (bits & OFFERS) != 0;
     }
 }

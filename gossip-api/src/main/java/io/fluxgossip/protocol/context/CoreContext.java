@@ -15,9 +15,12 @@ import java.util.random.RandomGenerator;
  */
 public final class CoreContext {
 
+    private static final long MAX_SUPERSEDED_BYTES = 32 << 20;
+
     private final NodeConfig config;
     private final RandomGenerator random;
     private final Counters counters = new Counters();
+    private final ByteAllowance supersededBytes = new ByteAllowance(MAX_SUPERSEDED_BYTES);
 
     private final PhysicalClock physical = new PhysicalClock();
 
@@ -112,6 +115,11 @@ public final class CoreContext {
 
     public Counters counters() {
         return counters;
+    }
+
+    /** Returns the heap that all transfers together may use for superseded entries which they have yet to send. */
+    public ByteAllowance supersededBytes() {
+        return supersededBytes;
     }
 
     public void count(Counter counter, long amount) {

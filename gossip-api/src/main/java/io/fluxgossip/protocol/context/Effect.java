@@ -21,6 +21,8 @@ public sealed interface Effect {
     interface Handler {
         void connect(Connect connect);
 
+        void renew(Renew renew);
+
         void disconnect(Disconnect disconnect);
 
         void send(Send send);
@@ -77,6 +79,14 @@ public sealed interface Effect {
         @Override
         public void on(Handler handler) {
             handler.connect(this);
+        }
+    }
+
+    /** Opens a connection that replaces a silent one. A failure is not reported, since the old one may still work. */
+    record Renew(NodeId peer, String address) implements Effect {
+        @Override
+        public void on(Handler handler) {
+            handler.renew(this);
         }
     }
 

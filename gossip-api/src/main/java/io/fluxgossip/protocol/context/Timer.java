@@ -24,6 +24,8 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         ADAPT_WINDOW,
         /** Announces the histories of a topic whose last push might have been lost. */
         TRAILING_ANNOUNCEMENT,
+        /** Announces the busy origins of a topic to the lazy neighbours in its tree. */
+        COLLECTED_ANNOUNCEMENTS,
         /** Pushes the active rumors of a topic. */
         RUMOR_ROUND,
         /** Requests announced updates of a topic that have not arrived. */

@@ -18,6 +18,7 @@ import io.fluxgossip.protocol.sketch.HashedOrigins;
 import io.fluxgossip.protocol.sketch.IncomingStateSketch;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -173,6 +174,22 @@ public final class DivergenceRepairs {
                 .map(version -> origins.hashedVersion(version.origin(), version.timestamp()))
                 .toList();
         sync.divergences().of(topic.name()).queueRequests(topic.name(), key, wanted, List.of());
+    }
+
+    /** Offers writes by version, unless a request is queued already. */
+    void offerOnce(PeerSync sync, OpenTopic topic, Collection<Version> versions) {
+        Check check = sync.divergences().of(topic.name());
+        if (check.nextRequest() == null) {
+            SketchKey key = SketchOffers.randomKey(context);
+            HashedOrigins origins = new HashedOrigins(key, topic.replica());
+            check.queueRequests(
+                    topic.name(),
+                    key,
+                    List.of(),
+                    versions.stream()
+                            .map(version -> origins.hashedVersion(version.origin(), version.timestamp()))
+                            .toList());
+        }
     }
 
     /** Requests the rest again if the requested writes did not all fit into the peer's answer. */

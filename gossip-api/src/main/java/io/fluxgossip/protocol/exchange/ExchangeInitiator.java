@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.SmallSet;
 import io.fluxgossip.protocol.exchange.RunApplier.Coverage;
 import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
@@ -22,9 +23,11 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ public final class ExchangeInitiator {
     /** A new peer that lacks more entries than this fetches them from one node, instead of getting pushes from all. */
     private static final int MAX_ENTRIES_PUSHED_TO_NEW_PEER = 256;
 
+    /** Number of pieces in a row without a new entry, after which a stream is continued without their origins. */
+    private static final int MAX_REPEATED_PIECES = 2;
+
     private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
@@ -53,6 +59,7 @@ public final class ExchangeInitiator {
     private final Rounds rounds;
     private final DivergenceRepairs repairs;
     private final RunApplier runs;
+    private final Sources sources;
 
     public ExchangeInitiator(
             CoreContext context,
@@ -62,7 +69,9 @@ public final class ExchangeInitiator {
             PushScheduler pushScheduler,
             Rounds rounds,
             DivergenceRepairs repairs,
-            RunApplier runs) {
+            RunApplier runs,
+            Sources sources) {
+        this.sources = sources;
         this.context = context;
         this.topics = topics;
         this.links = links;
@@ -211,8 +220,15 @@ public final class ExchangeInitiator {
             if (topic == null) {
                 return List.of();
             }
-            runs.apply(topic, response.delta(), Coverage.HOLDS_ALL_BEFORE, 0, peer, sync != null);
             if (sync != null) {
+                sources.onAnswer(sync, topic.name(), response.delta());
+                if (sources.endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
+                    return List.of();
+                }
+            }
+            runs.apply(topic, response.delta(), Coverage.FETCHED, 0, peer, sync != null);
+            if (sync != null) {
+
                 pushScheduler.sendLacking(sync.link(), topic, response.wants());
                 repairs.checkPending(sync, topic);
                 if (response.more()) {
@@ -353,16 +369,37 @@ public final class ExchangeInitiator {
         private List<DigestRequest> requestMissing(PeerDigest digest, Digest theirs) {
             boolean skipsRecent = skipsRecentWrites();
             Digest behind = topic.replica().originsBehind(theirs);
+            if (mayPull() && sources.tryTrial(topic, behind, sync)) {
+                return List.of(new DigestRequest.Fragment(topic.name(), behind));
+            }
             if (skipsRecent) {
                 behind = topic.missingUpdates().awaitRecent(behind, theirs, sync.peer());
             }
             if (!mayPull()) {
                 return List.of();
             }
+            if (context.config().pulls() && sources.isAvailableTo(topic.name(), sync)) {
+                behind = postponeArriving(behind, theirs);
+            }
             LongPredicate wantsUnknownOrigin =
                     watermark -> !skipsRecent || !topic.missingUpdates().shouldAwaitUnknownOrigin(watermark);
             Optional<DigestRequest> request = digest.requestMissing(behind, wantsUnknownOrigin);
             return request.isPresent() && sync.claimSource(topic) ? List.of(request.get()) : List.of();
+        }
+
+        /** Returns the origins whose writes are not on their way. The others are requested if they fail to arrive. */
+        private Digest postponeArriving(Digest behind, Digest theirs) {
+            NavigableMap<NodeId, Long> missing = new TreeMap<>();
+            behind.watermarks().forEach((origin, known) -> {
+                if (sources.checkPushed(topic, origin, null)) {
+                    topic.missingUpdates().await(origin, theirs.watermark(origin), sync.peer(), 0);
+                } else if (sources.isExpectedOtherwise(new HistoryId(topic.name(), origin), sync)) {
+                    sync.gaps().add(topic.name(), origin, theirs.watermark(origin));
+                } else {
+                    missing.put(origin, known);
+                }
+            });
+            return new Digest(missing);
         }
 
         /** Begins to decode a sketch, unless it is cheaper to fetch everything or to request the whole digest. */
@@ -439,9 +476,19 @@ public final class ExchangeInitiator {
         if (difference != null) {
             difference.add(piece.delta(), piece.beyondGaps());
         }
-        runs.apply(topic, piece.delta(), Coverage.HOLDS_ALL_BEFORE, 0, peer, sync != null);
+        List<Run> duplicates = runs.apply(topic, piece.delta(), Coverage.FETCHED, 0, peer, sync != null);
         runs.apply(topic, piece.beyondGaps(), Coverage.MAY_HAVE_GAPS, 0, peer, sync != null);
-        if (sync != null && piece.last()) {
+        if (sync == null) {
+            return;
+        }
+        sources.onPiece(sync, piece);
+        boolean isRepeated = !duplicates.isEmpty()
+                && duplicates.size() == piece.delta().runs().size();
+        int repeatedPieces = sync.streams().onPiece(topic.name(), isRepeated, context.nowMillis());
+        if (repeatedPieces >= MAX_REPEATED_PIECES && difference == null && !piece.last()) {
+            sync.leaveOutOfStream(topic, piece.delta().origins());
+        }
+        if (piece.last()) {
             if (difference != null) {
                 sendWhatPeerLacks(sync, topic, difference);
             }

@@ -1,8 +1,10 @@
 package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
@@ -17,6 +19,7 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
+import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.message.Summary;
@@ -30,6 +33,7 @@ import io.fluxgossip.protocol.store.StateReader;
 import io.fluxgossip.protocol.table.VersionFilter;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +48,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExchangeResponder {
 
+    /** Number of passes after which a stream ends, so that the peer also fetches what only other members hold. */
+    private static final int MAX_PASSES = 64;
+
+    /** With more streams to one peer, each ends after one pass, since the peer may be waiting to open further ones. */
+    private static final int FEW_STREAMS = 4;
+
     private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
@@ -52,6 +62,7 @@ public final class ExchangeResponder {
     private final Rounds rounds;
     private final DivergenceRepairs repairs;
     private final HolderReports holders;
+    private final PeerSyncs syncs;
 
     public ExchangeResponder(
             CoreContext context,
@@ -61,7 +72,9 @@ public final class ExchangeResponder {
             PushScheduler pushScheduler,
             Rounds rounds,
             DivergenceRepairs repairs,
-            HolderReports holders) {
+            HolderReports holders,
+            PeerSyncs syncs) {
+        this.syncs = syncs;
         this.holders = holders;
         this.context = context;
         this.topics = topics;
@@ -81,6 +94,9 @@ public final class ExchangeResponder {
         membership.onMessageFrom(peer);
         membership.merge(peer, exchange.memberUpdates());
         PeerLink link = links.up(peer);
+        if (link != null) {
+            link.onReceived(context.nowMillis());
+        }
         if (link != null && membership.isObserver(peer)) {
             pushScheduler.feedObserver(link);
         }
@@ -176,17 +192,23 @@ public final class ExchangeResponder {
         if (topic != null && link != null) {
             PeerSync.of(link).dueTopics().leaveToPeer(topic.name(), Digest.EMPTY);
         }
-        BiFunction<Digest, @Nullable Digest, StateReader> readers = (after, upTo) -> new StateReader(
-                state.topic(),
-                replica,
-                after,
-                upTo,
+        OutgoingStreams streams =
+                link == null ? new OutgoingStreams() : PeerSync.of(link).outgoing();
+        // Pushes bring what is written during the first pass.
+        boolean catchesUp = topic != null && (!topic.arePushesEnough() || state.recentMillis() > 0);
+        StateReader.Settings settings = new StateReader.Settings(
                 context.config().deltaBytes(),
                 largestEntry(link),
-                context::leaseMillisAt);
-        return replica != null && replica.holdsEvents() && state.recentMillis() > 0
+                context::leaseMillisAt,
+                context.supersededBytes(),
+                passes -> catchesUp
+                        && (state.recentMillis() > 0 || (passes < MAX_PASSES && streams.size() <= FEW_STREAMS)));
+        BiFunction<Digest, @Nullable Digest, StateReader> readers =
+                (after, upTo) -> new StateReader(state.topic(), replica, after, upTo, settings);
+        PieceReader reader = replica != null && replica.holdsEvents() && state.recentMillis() > 0
                 ? new RecentFirstReader(replica, state, context.leaseMillis(), readers)
                 : readers.apply(state.digest(), null);
+        return streams.add(state.topic(), reader, context.nowMillis());
     }
 
     private static @Nullable PeerSync syncOf(@Nullable PeerLink link) {
@@ -335,9 +357,31 @@ public final class ExchangeResponder {
         @Override
         public Optional<DigestResponse> writes(DigestRequest.Writes writes) {
             if (sync != null && !writes.offered().isEmpty()) {
-                repairs.onOffer(sync, writes);
+                repairs.onOffer(sync, withoutArriving(writes));
             }
             return singleEntries(HashedOrigins.requestedWrites(writes, replica, budget));
+        }
+
+        private DigestRequest.Writes withoutArriving(DigestRequest.Writes offer) {
+            HashedOrigins origins = new HashedOrigins(offer.key(), replica);
+            List<HashedVersion> wanted = new ArrayList<>();
+            for (HashedVersion version : offer.offered()) {
+                NodeId origin = origins.resolveOrigin(version.origin());
+                boolean isArriving = origin == null
+                        ? syncs.sources().isAnyConnectionBusy()
+                        : isHeldOrArriving(new Version(version.timestamp(), origin));
+                if (!isArriving) {
+                    wanted.add(version);
+                }
+            }
+            return new DigestRequest.Writes(offer.topic(), offer.key(), offer.wanted(), wanted);
+        }
+
+        private boolean isHeldOrArriving(Version version) {
+            Entry held = replica.find(version);
+            return (held != null && !held.isTombstone())
+                    || (version.timestamp() > replica.knownUpTo(version.origin())
+                            && syncs.checkArriving(topic, version.origin()));
         }
 
         /** Responds that the digests are equal although the entries are not. */

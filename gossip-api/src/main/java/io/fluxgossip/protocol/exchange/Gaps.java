@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
@@ -80,8 +82,10 @@ final class Gaps {
         return !requested.isEmpty();
     }
 
-    /** Returns one request for each topic with gaps that are neither filled nor requested already. */
-    List<DigestRequest> dueRequests() {
+    /**
+     * Returns one request for each topic with gaps that are neither filled, nor requested already, nor being fetched.
+     */
+    List<DigestRequest> dueRequests(Predicate<HistoryId> isBeingFetched) {
         if (!hasUnrequested()) {
             return List.of();
         }
@@ -89,6 +93,7 @@ final class Gaps {
         awaited.entrySet().removeIf(write -> knownUpTo(write.getKey()) >= write.getValue());
         NavigableMap<String, NavigableMap<NodeId, Long>> watermarksByTopic = new TreeMap<>();
         for (HistoryId history : Stream.concat(unrequested.keySet().stream(), awaited.keySet().stream())
+                .filter(isBeingFetched.negate())
                 .toList()) {
             watermarksByTopic
                     .computeIfAbsent(history.topic(), unknown -> new TreeMap<>())
@@ -101,10 +106,15 @@ final class Gaps {
     }
 
     /** Records that the {@link #dueRequests} were sent. */
-    void onRequested() {
-        requested.putAll(unrequested);
-        unrequested.clear();
-        awaited.clear();
+    void onRequested(List<DigestRequest> requests) {
+        for (DigestRequest request : requests) {
+            for (NodeId origin :
+                    ((DigestRequest.Fragment) request).digest().watermarks().keySet()) {
+                HistoryId history = new HistoryId(request.topic(), origin);
+                awaited.remove(history);
+                Optional.ofNullable(unrequested.remove(history)).ifPresent(gap -> requested.put(history, gap));
+            }
+        }
         isAnswered = false;
     }
 

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.context.SparseSet;
+import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.sketch.IncomingDigestSketch;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +19,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingStreams {
 
-    /** The request that opened each state stream. */
-    private final Map<String, Message.StateRequest> stateStreams = new SparseMap<>();
+    /** The watermark by which a request leaves a history out. No write reaches it. */
+    static final long LEFT_OUT = Long.MAX_VALUE;
+
+    private final Map<String, StateStream> stateStreams = new SparseMap<>();
+
+    /** When a state stream was last requested, or a piece of one has arrived. */
+    private long progressMillis;
+
+    private static final class StateStream {
+        final Message.StateRequest request;
+        final long startMillis;
+
+        /** Number of pieces in a row that have brought nothing new. */
+        int repeatedPieces;
+
+        StateStream(Message.StateRequest request, long startMillis) {
+            this.request = request;
+            this.startMillis = startMillis;
+        }
+    }
 
     /** For state streams that carry the peer's whole state: how that differs from the state of this node. */
     private final Map<String, StateDifference> differences = new SparseMap<>();
@@ -37,7 +57,7 @@ final class IncomingStreams {
             IncomingDigestSketch sketch = sketches.get(request.topic());
             return sketch != null && sketch.isFor(sketchRequest);
         }
-        return request.equals(stateStreams.get(request.topic()));
+        return request.equals(stateRequest(request.topic()));
     }
 
     /** Drops the state stream and the deferred requests of a topic. The caller ends its sketch. */
@@ -49,9 +69,11 @@ final class IncomingStreams {
     // State streams
 
     /** Registers a state stream. Returns false if the topic has one already; {@link #endState} then reports that. */
-    boolean beginState(String topic, Message.StateRequest request) {
-        boolean isFirst = stateStreams.putIfAbsent(topic, request) == null;
-        if (!isFirst) {
+    boolean beginState(String topic, Message.StateRequest request, long nowMillis) {
+        boolean isFirst = stateStreams.putIfAbsent(topic, new StateStream(request, nowMillis)) == null;
+        if (isFirst) {
+            progressMillis = nowMillis;
+        } else {
             wantedAgain.add(topic);
         }
         return isFirst;
@@ -73,6 +95,48 @@ final class IncomingStreams {
 
     boolean hasStateStreams() {
         return !stateStreams.isEmpty();
+    }
+
+    Message.@Nullable StateRequest stateRequest(String topic) {
+        StateStream stream = stateStreams.get(topic);
+        return stream == null ? null : stream.request;
+    }
+
+    /** Returns whether a state stream carries a history. */
+    boolean includes(HistoryId history) {
+        Message.StateRequest request = stateRequest(history.topic());
+        return request != null && request.digest().watermark(history.origin()) != LEFT_OUT;
+    }
+
+    /** Records a piece, and returns how many of its stream in a row have brought nothing new. */
+    int onPiece(String topic, boolean isRepeated, long nowMillis) {
+        progressMillis = nowMillis;
+        StateStream stream = stateStreams.get(topic);
+        if (stream == null) {
+            return 0;
+        }
+        stream.repeatedPieces = isRepeated ? stream.repeatedPieces + 1 : 0;
+        return stream.repeatedPieces;
+    }
+
+    long progressMillis() {
+        return progressMillis;
+    }
+
+    /** Records a part of a message, which is a piece or delays one. */
+    void onPart(long nowMillis) {
+        progressMillis = nowMillis;
+    }
+
+    Stream<String> topicsStreamedSince(long millis) {
+        return stateStreams.values().stream()
+                .filter(stream -> stream.startMillis <= millis)
+                .map(stream -> stream.request.topic());
+    }
+
+    /** Has a topic compared again when its state stream ends. */
+    void compareAfterwards(String topic) {
+        wantedAgain.add(topic);
     }
 
     /**

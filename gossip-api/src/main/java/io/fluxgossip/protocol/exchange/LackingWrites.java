@@ -5,12 +5,14 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
+import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.receipt.WriteTransfer;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -52,6 +54,9 @@ public final class LackingWrites implements WriteTransfer {
         for (HashedWrite write : lacking) {
             Version version = write.version();
             boolean isCovered = topic.replica().knownUpTo(version.origin()) >= version.timestamp();
+            if (!isCovered && syncs.checkArriving(topic, version.origin())) {
+                continue;
+            }
             if (!isCovered) {
                 syncs.pullMissing(peer, topic, version.origin(), version.timestamp());
             }
@@ -69,6 +74,7 @@ public final class LackingWrites implements WriteTransfer {
     @Override
     public void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
         SortedSet<Version> versions = lacking.stream()
+                .filter(write -> !isWaitingToBePushed(peer, topic, write.version()))
                 .limit(DigestRequest.Writes.MOST)
                 .flatMap(write -> Stream.ofNullable(topic.replica().heldWrites().lastWriteOf(write.keyHash())))
                 .map(HashedWrite::version)
@@ -85,8 +91,25 @@ public final class LackingWrites implements WriteTransfer {
                     .deltaBuilder()
                     .writesWithVersions(versions, budget)
                     .delta();
-            outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
+            if (WireSize.delta(entries) < PushQueue.BULK_BYTES) {
+                outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
+            } else {
+                // The peer knows whether these writes are on their way.
+                repairs.offerOnce(
+                        PeerSync.of(link),
+                        topic,
+                        versions.stream()
+                                .limit(Math.max(1, entries.runs().size()))
+                                .toList());
+                PeerSync.of(link).sendNextRequest(List.of(), /* mayRepair= */ true);
+            }
         }
+    }
+
+    private boolean isWaitingToBePushed(NodeId peer, OpenTopic topic, Version version) {
+        PushQueue queue = syncs.with(peer).link().pushes();
+        return queue.isWorkingOff(topic.name(), version.origin())
+                && queue.sentUpTo(topic.name(), version.origin(), Long.MAX_VALUE) < version.timestamp();
     }
 
     @Override
@@ -102,5 +125,20 @@ public final class LackingWrites implements WriteTransfer {
     @Override
     public void fetchFromAnyPeer(OpenTopic topic, Version version) {
         syncs.fetchFromAnyPeer(topic, version);
+    }
+
+    @Override
+    public boolean isLineBusy(NodeId peer) {
+        return syncs.isLineBusy(peer);
+    }
+
+    @Override
+    public boolean isReceiving(OpenTopic topic) {
+        return syncs.sources().isTransferring(topic.name());
+    }
+
+    @Override
+    public boolean isReceivingOlderThan(OpenTopic topic, long wallMillis) {
+        return syncs.sources().isDeliveringOlderThan(topic.name(), wallMillis);
     }
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.exchange;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Alarm;
+import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
@@ -12,6 +13,7 @@ import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Conversation;
+import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.DigestRequest;
@@ -23,9 +25,13 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +82,7 @@ public final class PeerSync implements Conversation {
     private final Topics topics;
     private final ConnectionPool links;
     private final Membership membership;
-    private final FetchSources sources;
+    private final Sources sources;
     private final DivergedPeers divergedPeers;
 
     /** Round trips of the exchanges with all peers; the delay of retries is derived from them. */
@@ -87,6 +93,11 @@ public final class PeerSync implements Conversation {
     private Phase phase = Phase.CONNECTING;
     private long timeoutMillis = MIN_TIMEOUT_MILLIS;
     private long sentMillis;
+    private long lastRoundTripMillis;
+    private long shortestRoundTripMillis = Long.MAX_VALUE;
+
+    /** The last answer with bulk, if it took noticeably long. */
+    private Sources.@Nullable Delivery slowDelivery;
 
     /** The requests of the last exchange, until its answer arrives. */
     private List<DigestRequest> requests = List.of();
@@ -104,6 +115,7 @@ public final class PeerSync implements Conversation {
         final DueTopics dueTopics = new DueTopics();
         final Gaps gaps = new Gaps(topics::knownUpTo);
         final IncomingStreams streams = new IncomingStreams();
+        final OutgoingStreams outgoing = new OutgoingStreams();
         final DigestMemory digests = new DigestMemory();
         final Set<String> visiting = new SparseSet<>();
         final Set<String> wantedDigests = new SparseSet<>();
@@ -121,7 +133,7 @@ public final class PeerSync implements Conversation {
             Topics topics,
             ConnectionPool links,
             Membership membership,
-            FetchSources sources,
+            Sources sources,
             DivergedPeers divergedPeers,
             RttEstimator roundTrips) {
         this.link = link;
@@ -205,10 +217,13 @@ public final class PeerSync implements Conversation {
     }
 
     private void requestGaps() {
-        if (tryRequest(gaps().dueRequests())) {
+        List<DigestRequest> due = gaps().dueRequests(history -> sources.isExpectedOtherwise(history, this));
+        if (tryRequest(due)) {
             context.count(Counter.GAP_PULLS, 1);
-            gaps().onRequested();
+            gaps().onRequested(due);
             armRetry();
+        } else if (phase == Phase.IDLE && gaps().hasUnrequested()) {
+            armRetry(); // The other source may stall.
         }
     }
 
@@ -237,8 +252,10 @@ public final class PeerSync implements Conversation {
             return;
         }
         List<DigestRequest> comparisons = dueTopics().due().stream()
-                .filter(topic -> sources.isAvailableTo(topic, peer()))
-                .map(topic -> DigestForms.initialRequest(topics.get(topic), this::digests, context))
+                .filter(topic -> sources.isAvailableTo(topic, this))
+                .map(topic -> isTransferring(topic)
+                        ? topics.get(topic).compareRequestForDigest()
+                        : DigestForms.initialRequest(topics.get(topic), this::digests, context))
                 .toList();
         if (tryRequest(comparisons)) {
             dueTopics().onRequested(requests.stream().map(DigestRequest::topic).toList());
@@ -283,6 +300,9 @@ public final class PeerSync implements Conversation {
         }
         phase = Phase.AWAITING_ANSWER;
         sentMillis = context.nowMillis();
+        if (requestsEntries()) {
+            sources.onEntriesRequested(this);
+        }
         links.markUsed(link);
         membership.onRequestSent(peer());
         context.count(Counter.EXCHANGES_STARTED, 1);
@@ -353,11 +373,67 @@ public final class PeerSync implements Conversation {
         return isAwaitingAnswer() ? context.nowMillis() - sentMillis : 0;
     }
 
+    /** Returns the time after which a request to this peer is probably lost, unless bytes are arriving. */
+    long usualAnswerMillis() {
+        return Math.max(roundTrips.timeoutMillis(), Math.min(MIN_TIMEOUT_MILLIS, lastRoundTripMillis * 3 / 2));
+    }
+
+    /** Returns how much longer the last answer has taken than the quickest one without entries, if there was one. */
+    long transferMillis() {
+        return lastRoundTripMillis - (shortestRoundTripMillis == Long.MAX_VALUE ? 0 : shortestRoundTripMillis);
+    }
+
+    Sources.@Nullable Delivery slowDelivery() {
+        return slowDelivery;
+    }
+
+    void setSlowDelivery(Sources.@Nullable Delivery delivery) {
+        slowDelivery = delivery;
+    }
+
+    private boolean requestsEntries() {
+        for (int i = 0; i < requests.size(); i++) {
+            DigestRequest request = requests.get(i);
+            if (request instanceof DigestRequest.Fragment
+                    || request instanceof DigestRequest.Graft
+                    || requestsAnyOrigin(request)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean requestsAnyOrigin(DigestRequest request) {
+        return request instanceof DigestRequest.Hashed
+                || (request.isOfAll() && !(request instanceof DigestRequest.Compare));
+    }
+
+    /** Returns whether the answer to the last exchange may bring the next writes of a history. */
+    boolean hasRequested(HistoryId history) {
+        return requests.stream()
+                .filter(request -> request.topic().equals(history.topic()))
+                .anyMatch(request -> requestsAnyOrigin(request)
+                        || (request instanceof DigestRequest.Fragment fragment
+                                && fragment.digest().watermarks().containsKey(history.origin()))
+                        || (request instanceof DigestRequest.Graft graft
+                                && graft.digest().watermarks().containsKey(history.origin())));
+    }
+
+    /** Returns whether this node awaits an answer or a piece with entries from the peer. */
+    boolean isFetchingEntries() {
+        return (isAwaitingAnswer() && requestsEntries())
+                || (repairs != null && streams().hasStateStreams());
+    }
+
     /** Ends the wait for an answer. Returns the topics that the exchange was about because they were due. */
     Set<String> onAnswer() {
         if (isAwaitingAnswer()) {
             long roundTripMillis = roundTripMillis();
             roundTrips.addSample(roundTripMillis);
+            lastRoundTripMillis = roundTripMillis;
+            if (!requestsEntries()) {
+                shortestRoundTripMillis = Math.min(shortestRoundTripMillis, roundTripMillis);
+            }
             timeoutMillis =
                     Math.min(MAX_TIMEOUT_MILLIS, Math.max(MIN_TIMEOUT_MILLIS, TIMEOUT_FACTOR * roundTripMillis));
         }
@@ -367,6 +443,7 @@ public final class PeerSync implements Conversation {
                 digests().sent(changed.topic()).put(changed.changes());
             }
         }
+        sources.onExchangeEnded(this);
         requests = List.of();
         if (repairs == null) {
             return Set.of();
@@ -380,7 +457,7 @@ public final class PeerSync implements Conversation {
      * if they have to wait for sketches.
      */
     List<DigestRequest> afterAnswer(List<DigestRequest> followUps) {
-        if (!sources.isEmpty()) {
+        if (sources.isAnyTopicFetched()) {
             for (String topic : topics.names()) {
                 if (isSourceWithoutStream(topic) && !isAbout(followUps, topic)) {
                     releaseSource(topic);
@@ -409,6 +486,8 @@ public final class PeerSync implements Conversation {
         context.count(Counter.EXCHANGES_UNANSWERED, 1);
         timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, 2 * timeoutMillis);
         phase = Phase.IDLE;
+        sources.onExchangeEnded(this);
+        links.renewIfSilent(peer(), sentMillis);
         summaryBackoff.abandonRound();
         dueTopics().onUnanswered();
         for (String topic : topics.names()) {
@@ -456,7 +535,7 @@ public final class PeerSync implements Conversation {
      * topic is then due, and compared with this peer afterwards.
      */
     boolean claimSource(OpenTopic topic) {
-        boolean isClaimed = sources.claim(topic.name(), peer());
+        boolean isClaimed = sources.claim(topic.name(), this);
         if (!isClaimed) {
             dueTopics().add(topic.name());
         }
@@ -464,20 +543,68 @@ public final class PeerSync implements Conversation {
     }
 
     private boolean isSourceWithoutStream(String topic) {
-        return sources.isSource(topic, peer()) && !streams().hasStateStream(topic);
+        return sources.isSource(topic, this) && !streams().hasStateStream(topic);
     }
 
     /** Lets other peers be the source of a topic. Those that waited for it are asked at the end of the input. */
     void releaseSource(String topic) {
-        if (sources.release(topic, peer())) {
+        if (sources.release(topic, this)) {
             context.defer(FollowUp.FETCHES);
         }
     }
 
-    /** Streams the peer's entries beyond a digest, unless the topic is being fetched from another peer. */
+    /** Streams the peer's entries beyond a digest, unless they are arriving in another way. */
     void fetchState(OpenTopic topic, Digest known) {
         if (claimSource(topic)) {
-            streamState(topic, known);
+            streamWithout(topic, known, sources.originsFromOthers(topic.name(), this));
+        }
+    }
+
+    private void streamWithout(OpenTopic topic, Digest known, List<NodeId> leftOut) {
+        NavigableMap<NodeId, Long> watermarks = new TreeMap<>(known.watermarks());
+        leftOut.forEach(origin -> watermarks.put(origin, IncomingStreams.LEFT_OUT));
+        streamState(topic, new Digest(watermarks));
+        if (!leftOut.isEmpty()) {
+            streams().compareAfterwards(topic.name());
+        }
+    }
+
+    /** Replaces the stream by which a topic is being fetched with one that leaves out further origins. */
+    void leaveOutOfStream(OpenTopic topic, List<NodeId> origins) {
+        Message.StateRequest running = streams().stateRequest(topic.name());
+        if (running == null || !sources.isSource(topic.name(), this)) {
+            return;
+        }
+        Set<NodeId> leftOut = new TreeSet<>(running.digest()
+                .where((origin, watermark) -> watermark == IncomingStreams.LEFT_OUT)
+                .watermarks()
+                .keySet());
+        if (leftOut.addAll(origins)) {
+            streams().endState(topic.name());
+            streamWithout(topic, topic.replica().knownDigest(), List.copyOf(leftOut));
+        }
+    }
+
+    /** Returns whether a topic is being streamed, and no piece has arrived for as long as an exchange may take. */
+    boolean hasStalled(String topic) {
+        return streams().hasStateStream(topic)
+                && context.nowMillis() - streams().progressMillis() >= timeoutMillis;
+    }
+
+    /** Returns whether bulk of a topic is arriving from any peer, so that a comparison must not bring entries. */
+    boolean isTransferring(String topic) {
+        return sources.isTransferring(topic);
+    }
+
+    /** Adds the topics in which one of the two nodes has been behind the other since that time. */
+    void addBacklogs(long sinceMillis, Set<Backlog> backlogs) {
+        Consumer<String> ofPeer = topic -> backlogs.add(new Backlog(topic, context.self(), peer()));
+        Consumer<String> own = topic -> backlogs.add(new Backlog(topic, peer(), context.self()));
+        link.pushes().topicsBehindSince(sinceMillis).forEach(ofPeer);
+        sources.topicsBehindSince(this, sinceMillis).forEach(own);
+        if (repairs != null) {
+            outgoing().topicsStreamedSince(sinceMillis, context.nowMillis()).forEach(ofPeer);
+            streams().topicsStreamedSince(sinceMillis).forEach(own);
         }
     }
 
@@ -488,7 +615,7 @@ public final class PeerSync implements Conversation {
     void streamState(OpenTopic topic, Digest known) {
         long recentMillis = topic.ageOfAwaitedEvents();
         Message.StateRequest request = new Message.StateRequest(topic.name(), known, recentMillis);
-        if (streams().beginState(topic.name(), request)) {
+        if (streams().beginState(topic.name(), request, context.nowMillis())) {
             if (known.isEmpty() && recentMillis == 0) {
                 streams().trackDifference(topic.name(), new StateDifference(topic.replica()));
             }
@@ -539,7 +666,7 @@ public final class PeerSync implements Conversation {
     // Retries
 
     private void armRetry() {
-        repairs().retry.arm(roundTrips.timeoutMillis());
+        repairs().retry.arm(usualAnswerMillis());
     }
 
     /**
@@ -553,9 +680,11 @@ public final class PeerSync implements Conversation {
         }
         repairs().retry.onFired();
         dueTopics().resumePostponed();
-        PeerSync gapSource = isAwaitingAnswer() ? randomIdlePeer().orElse(this) : this;
-        gaps().check(gapSource.gaps());
-        gapSource.sendNextRequest();
+        if (!sources.isAnswerExpected(this)) {
+            PeerSync gapSource = isAwaitingAnswer() ? randomIdlePeer().orElse(this) : this;
+            gaps().check(gapSource.gaps());
+            gapSource.sendNextRequest();
+        }
         sendNextRequest();
         boolean isWorkLeft = gaps().hasUnrequested()
                 || gaps().hasUnfilled()
@@ -588,6 +717,7 @@ public final class PeerSync implements Conversation {
                         && repairs.visiting.isEmpty()
                         && !gaps().hasUnrequested()
                         && !streams().hasStateStreams()
+                        && !outgoing().isActive(context.nowMillis())
                         && !divergences().isRepairing());
     }
 
@@ -609,6 +739,7 @@ public final class PeerSync implements Conversation {
 
     @Override
     public void close() {
+        sources.onClosed(this);
         if (repairs != null) {
             divergedPeers.keep(peer(), divergences());
         }
@@ -635,6 +766,10 @@ public final class PeerSync implements Conversation {
 
     IncomingStreams streams() {
         return repairs().streams;
+    }
+
+    OutgoingStreams outgoing() {
+        return repairs().outgoing;
     }
 
     DigestMemory digests() {

@@ -4,9 +4,11 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PullRequests;
+import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.Peers;
@@ -14,7 +16,9 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Creates the {@link PeerSync} of each connection, and passes requests of the other parts of the core to the right
@@ -31,7 +35,7 @@ public final class PeerSyncs implements PullRequests {
     private final ConnectionPool links;
     private final Membership membership;
     private final RttEstimator roundTrips;
-    private final FetchSources sources = new FetchSources();
+    private final Sources sources;
     private final DivergedPeers divergedPeers = new DivergedPeers();
 
     public PeerSyncs(
@@ -40,7 +44,9 @@ public final class PeerSyncs implements PullRequests {
             Topics topics,
             ConnectionPool links,
             Membership membership,
-            RttEstimator roundTrips) {
+            RttEstimator roundTrips,
+            Sources sources) {
+        this.sources = sources;
         this.context = context;
         this.peers = peers;
         this.topics = topics;
@@ -83,7 +89,11 @@ public final class PeerSyncs implements PullRequests {
     public void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo) {
         boolean isSource = membership.roleOf(peer).sends(peer, origin);
         if (context.config().pulls() && isConnectedOrMember(peer) && isSource) {
-            with(peer).gaps().add(topic.name(), origin, upTo);
+            if (sources.checkPushed(topic, origin, peer)) {
+                topic.missingUpdates().await(origin, upTo, peer, 0);
+            } else {
+                with(peer).gaps().add(topic.name(), origin, upTo);
+            }
         }
     }
 
@@ -96,6 +106,38 @@ public final class PeerSyncs implements PullRequests {
             sync.gaps().add(topic.name(), origin, wait.upTo());
             sync.sendNextRequest();
         });
+    }
+
+    @Override
+    public boolean checkArriving(OpenTopic topic, NodeId origin) {
+        return sources.isBeingFetched(new HistoryId(topic.name(), origin)) || sources.checkPushed(topic, origin, null);
+    }
+
+    Sources sources() {
+        return sources;
+    }
+
+    boolean isLineBusy(NodeId peer) {
+        PeerLink link = links.up(peer);
+        return link != null && (sources.isBusy(PeerSync.of(link)) || link.isPeerReceiving(context.nowMillis()));
+    }
+
+    /** Records that a part of a message has arrived, which shows that the peer is up. */
+    public void onPart(NodeId peer) {
+        membership.onMessageFrom(peer);
+        PeerLink link = links.up(peer);
+        if (link != null) {
+            link.onReceived(context.nowMillis());
+            links.markUsed(link);
+            sources.onPart(PeerSync.of(link));
+        }
+    }
+
+    /** Returns the transfers between this node and its peers that have not caught up since that time. */
+    public Set<Backlog> backlogsSince(long millis) {
+        Set<Backlog> backlogs = new LinkedHashSet<>();
+        links.forEach(link -> PeerSync.of(link).addBacklogs(millis, backlogs));
+        return backlogs;
     }
 
     /**
@@ -117,7 +159,7 @@ public final class PeerSyncs implements PullRequests {
         List<NodeId> sources = topic.recipients().all().stream()
                 .filter(peer -> links.isConnected(peer) && mayFetch(peer, topic, version))
                 .toList();
-        if (!sources.isEmpty()) {
+        if (!sources.isEmpty() && !checkArriving(topic, version.origin())) {
             Digest known = Digest.of(version.origin(), topic.replica().knownUpTo(version.origin()));
             tryRequest(
                     sources.get(context.random().nextInt(sources.size())),

@@ -26,6 +26,7 @@ public final class PushReceiver {
     private final DivergenceRepairs repairs;
     private final RunApplier runs;
     private final HolderReports holders;
+    private final Sources sources;
 
     public PushReceiver(
             CoreContext context,
@@ -33,7 +34,9 @@ public final class PushReceiver {
             PushScheduler pushScheduler,
             DivergenceRepairs repairs,
             RunApplier runs,
-            HolderReports holders) {
+            HolderReports holders,
+            Sources sources) {
+        this.sources = sources;
         this.holders = holders;
         this.context = context;
         this.topics = topics;
@@ -50,8 +53,10 @@ public final class PushReceiver {
             return;
         }
         holders.doubtIfLacking(peer, topic);
-        List<Run> duplicates =
-                runs.apply(topic, push.delta(), Coverage.HOLDS_ALL_BEFORE, push.hops(), peer, sync != null);
+        if (sync != null && sources.onPush(sync, topic, push.delta())) {
+            pushScheduler.onSecondSource(peer, topic);
+        }
+        List<Run> duplicates = runs.apply(topic, push.delta(), Coverage.PUSHED, push.hops(), peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
         for (Run run : push.delta().runs()) {
             topic.missingUpdates().onPush(run.origin(), hasHopCount);
@@ -76,6 +81,7 @@ public final class PushReceiver {
             holders.deny(peer, announce.topic());
         } else if (sync != null) {
             holders.doubtIfLacking(peer, topic);
+            sources.onAnnouncement(sync, announce);
             pushScheduler.onAnnouncement(topic, announce, sync.link());
         }
     }

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Receiver {
 
+    private final CoreContext context;
     private final Topics topics;
     private final ConnectionPool links;
     private final Membership membership;
@@ -27,6 +29,7 @@ public final class Receiver {
     private final DivergenceRepairs repairs;
 
     public Receiver(
+            CoreContext context,
             Topics topics,
             ConnectionPool links,
             Membership membership,
@@ -34,6 +37,7 @@ public final class Receiver {
             PushReceiver pushes,
             ExchangeInitiator initiator,
             DivergenceRepairs repairs) {
+        this.context = context;
         this.topics = topics;
         this.links = links;
         this.membership = membership;
@@ -50,6 +54,7 @@ public final class Receiver {
         List<DigestRequest> followUps = message.read(new Dispatch(peer, sync));
         if (sync != null) {
             links.markUsed(sync.link());
+            sync.link().onReceived(context.nowMillis());
             sync.sendNextRequest(followUps, /* mayRepair= */ true);
         }
     }
@@ -97,6 +102,9 @@ public final class Receiver {
         @Override
         public List<DigestRequest> indirectAck(Message.IndirectAck indirectAck) {
             membership.onIndirectAck(peer, indirectAck.target());
+            if (sync != null && indirectAck.target().equals(peer)) {
+                sync.link().onSignOfLife(context.nowMillis());
+            }
             return List.of();
         }
 

@@ -93,6 +93,9 @@ public final class Rounds {
         PeerSync sync = peer == null ? null : syncs.with(peer);
         if (sync == null || sync.isAwaitingAnswer()) {
             context.count(Counter.ROUNDS_SKIPPED, 1);
+            if (sync != null && sync.requests().isEmpty()) {
+                sync.probe(); // Replaces the next probe, which on a slow line would displace the next round too.
+            }
         } else if (sync.phase() == PeerSync.Phase.CONNECTING) {
             sync.deferRound(intervalMillis);
         } else {
@@ -227,6 +230,9 @@ public final class Rounds {
             }
         }
         DigestRequest request = DigestForms.opening(topic, sync::digests, context);
+        if (!(request instanceof DigestRequest.Compare) && sync.isTransferring(topic.name())) {
+            request = topic.compareRequestForDigest();
+        }
         if (request instanceof DigestRequest.Filter filter) {
             filterBytesLeft -= filter.bits().size();
         }

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.exchange;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
@@ -13,11 +14,13 @@ import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.HybridClock;
 import io.fluxgossip.protocol.context.SmallList;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.MergeResult;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -43,10 +46,12 @@ public final class RunApplier {
     /** Updates of the built-in topic of modes, until {@link #takeModeUpdates} removes them. */
     private final SmallList<Update> modeUpdates = new SmallList<>();
 
-    /** Whether the sender of a segment holds the history before it. */
+    /** How a segment has arrived, which says whether its sender holds the history before it, and can fill a gap. */
     enum Coverage {
-        /** The sender holds the whole history up to the end of the segment, so it can fill a gap before it. */
-        HOLDS_ALL_BEFORE,
+        /** The sender has pushed it, and holds the whole history up to its end. */
+        PUSHED,
+        /** This node has requested it, and the sender holds the whole history up to its end. */
+        FETCHED,
         /** The segment is a single find, or lies behind a gap of the sender. */
         MAY_HAVE_GAPS
     }
@@ -88,10 +93,12 @@ public final class RunApplier {
                 .roleOf(peer)
                 .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
         topic.room().makeRoomFor(runs);
+        boolean isFetched = coverage != Coverage.PUSHED && context.config().pulls();
+        boolean isFetchedBulk = isFetched && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
         for (int i = 0; i < runs.size(); i++) {
             Run received = runs.get(i);
             Run run = received.hasLeases() ? topic.withLeasesChecked(received) : received;
-            long peerWatermark = coverage == Coverage.HOLDS_ALL_BEFORE ? run.upTo() : 0;
+            long peerWatermark = coverage != Coverage.MAY_HAVE_GAPS ? run.upTo() : 0;
             MergeResult outcome = topic.replica().apply(run, context.maxTimestamp(), updates);
             if (run.hasDroppedValues()) {
                 topic.droppedValues().scheduleIfDue();
@@ -106,15 +113,18 @@ public final class RunApplier {
             if (isConnected && !outcome.purgedWrites().isEmpty() && !context.isObserver()) {
                 notifyOfPurged(peer, topic, run.origin(), outcome.purgedWrites());
             }
+            boolean isCatchUp = isFetchedBulk
+                    || (isFetched && !topic.missingUpdates().isRecent(run.upTo()) && outcome.watermarkBefore() == 0)
+                    || hasClosedGapBeforeBulk(topic, run, outcome);
             pushScheduler.onSegmentReceived(
                     topic,
                     run.origin(),
                     outcome.watermarkBefore(),
                     outcome.applied(),
-                    new RunSource(from, peerWatermark, hops));
+                    new RunSource(from, peerWatermark, hops, isCatchUp));
             if (outcome.refusal() != MergeResult.Refusal.NONE) {
                 reportRefusal(peer, topic, run, outcome);
-            } else if (outcome.hasGap() && coverage == Coverage.HOLDS_ALL_BEFORE) {
+            } else if (outcome.hasGap() && coverage != Coverage.MAY_HAVE_GAPS) {
                 context.count(Counter.GAPS, 1);
                 pulls.pullMissing(peer, topic, run.origin(), run.after());
             }
@@ -125,6 +135,14 @@ public final class RunApplier {
             context.add(new Effect.Changed(topic.name(), List.of())); // snapshots contain the digest
         }
         return duplicates;
+    }
+
+    private boolean hasClosedGapBeforeBulk(OpenTopic topic, Run run, MergeResult outcome) {
+        return outcome.watermarkAfter() > Math.max(run.upTo(), outcome.watermarkBefore())
+                && context.config().pulls()
+                && topic.replica()
+                        .deltaBuilder()
+                        .hasBytesAfter(Digest.of(run.origin(), run.upTo()), PushQueue.BULK_BYTES);
     }
 
     /**
@@ -141,23 +159,21 @@ public final class RunApplier {
             ends.put(write.timestamp(), Run.end(origin, write, gcWatermark));
             Version delete = topic.replica().heldWrites().purgedDeleteOf(write.keyHash());
             if (delete != null && delete.compareTo(new Version(write.timestamp(), origin)) > 0) {
-                long timestamp = delete.timestamp();
-                DormantTombstone tombstone = new DormantTombstone(write.keyHash(), timestamp);
-                deletes.put(
-                        delete,
-                        new Run(
-                                delete.origin(),
-                                timestamp - 1,
-                                timestamp,
-                                List.of(),
-                                List.of(tombstone),
-                                timestamp - 1));
+                deletes.put(delete, purgedDelete(write.keyHash(), delete));
             }
         }
         Stream.of(ends.values(), deletes.values())
                 .filter(runs -> !runs.isEmpty())
                 .forEach(runs ->
                         pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(runs)))));
+    }
+
+    /** Returns a segment that has only a purged delete, and says that the deletes before it may be purged too. */
+    private static Run purgedDelete(long keyHash, Version delete) {
+        long justBefore = delete.timestamp() - 1;
+        List<DormantTombstone> deleted = List.of(new DormantTombstone(keyHash, delete.timestamp()));
+        return new Run(
+                delete.origin(), justBefore, delete.timestamp(), List.of(), deleted, /* gcWatermark= */ justBefore);
     }
 
     /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */

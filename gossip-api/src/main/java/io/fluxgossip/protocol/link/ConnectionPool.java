@@ -20,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +113,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
     /** Returns the link to a peer in any phase; null if there is none. */
     public @Nullable PeerLink find(NodeId peer) {
         return links.get(peer);
+    }
+
+    /** Visits the links in all phases. */
+    public void forEach(Consumer<PeerLink> action) {
+        links.values().forEach(action);
     }
 
     /** Returns a number that increases whenever a connection opens or closes. */
@@ -275,6 +282,22 @@ public final class ConnectionPool implements PeerSelection.Connections {
         }
     }
 
+    /**
+     * Dials a peer again whose connection has been silent since a request: a firewall may have forgotten it, or TCP may
+     * wait long for its next retransmission. The old connection stays in use until the new one is open.
+     */
+    public void renewIfSilent(NodeId peer, long sinceMillis) {
+        PeerLink link = up(peer);
+        if (link != null && link.tryRenew(sinceMillis, context.nowMillis())) {
+            context.add(new Effect.Renew(peer, nodes.addressOf(peer)));
+        }
+    }
+
+    /** Closes the connection to a member that has failed, so that the next attempt to reach it dials. */
+    public void onFailed(NodeId member) {
+        Optional.ofNullable(up(member)).ifPresent(this::close);
+    }
+
     /** Dials the unreached peers again whose connections are kept. Messages for the others are left to exchanges. */
     public void reconnect() {
         reconnectAlarm.onFired();
@@ -298,6 +321,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         phases.remove(link);
         initialSync.remove(link);
         removed.add(link);
+        link.pushes().close();
         link.conversation().close();
         context.defer(FollowUp.CONNECTIONS);
     }

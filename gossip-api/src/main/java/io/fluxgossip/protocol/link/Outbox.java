@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.SmallList;
 import io.fluxgossip.protocol.membership.MemberMessenger;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,17 @@ public final class Outbox implements MemberMessenger {
     /** Marks the link to a peer, which need not be connected yet. */
     public void wake(NodeId peer) {
         wake(links.to(peer));
+    }
+
+    /** Queues an announcement of this node's watermark of an origin. */
+    public void announce(PeerLink link, String topic, NodeId origin, Purpose purpose) {
+        link.pushes().announce(topic, origin, purpose);
+        wake(link);
+    }
+
+    @Override
+    public void renewIfSilent(NodeId peer, long sinceMillis) {
+        links.renewIfSilent(peer, sinceMillis);
     }
 
     @Override

@@ -16,6 +16,12 @@ public final class PeerLink {
     /** A push that was sent within this time before a connection closed may not have arrived. */
     private static final long UNCONFIRMED_MILLIS = 5_000;
 
+    /** Time between two attempts to replace a silent connection. */
+    private static final long RENEWAL_MILLIS = 5_000;
+
+    /** Time for which a sign of life suggests that the peer is still receiving a long message. */
+    private static final long RECEIVING_MILLIS = 500;
+
     /** The progress of opening the connection. Messages are kept for it in all phases, and sent in {@link #UP}. */
     enum Phase {
         /** Just created. */
@@ -41,6 +47,9 @@ public final class PeerLink {
     private int largestEntry = Integer.MAX_VALUE;
     private long openedMillis;
     private long usedMillis;
+    private long receivedMillis;
+    private long renewedMillis;
+    private long signOfLifeMillis;
     private long clockSentMillis;
 
     PeerLink(NodeId peer, long number, Function<PeerLink, Conversation> conversations) {
@@ -111,6 +120,7 @@ public final class PeerLink {
 
     void onOpened(long nowMillis) {
         openedMillis = nowMillis;
+        receivedMillis = nowMillis;
         usedMillis = nowMillis;
     }
 
@@ -124,6 +134,32 @@ public final class PeerLink {
         boolean isLater = usedMillis < nowMillis;
         usedMillis = nowMillis;
         return isLater;
+    }
+
+    /** Records that a message, or a part of one, has arrived. */
+    public void onReceived(long nowMillis) {
+        receivedMillis = nowMillis;
+    }
+
+    /** Records a message that only says that the peer is up, as it sends them while it receives a long message. */
+    public void onSignOfLife(long nowMillis) {
+        signOfLifeMillis = nowMillis;
+    }
+
+    public boolean isPeerReceiving(long nowMillis) {
+        return nowMillis - signOfLifeMillis < RECEIVING_MILLIS;
+    }
+
+    /**
+     * Returns whether nothing has arrived since that time and no replacement has just been dialled, and records one if
+     * so.
+     */
+    boolean tryRenew(long silentSinceMillis, long nowMillis) {
+        boolean isDue = receivedMillis <= silentSinceMillis && nowMillis - renewedMillis >= RENEWAL_MILLIS;
+        if (isDue) {
+            renewedMillis = nowMillis;
+        }
+        return isDue;
     }
 
     /**

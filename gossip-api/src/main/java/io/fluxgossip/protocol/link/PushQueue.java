@@ -7,8 +7,10 @@ import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushQueue {
 
+    /** Size from which entries are <i>bulk</i>: worth a round trip to make sure that they cross a line only once. */
+    public static final int BULK_BYTES = 8 << 10;
+
     /** Largest number of probes and acknowledgements that wait for one peer. */
     private static final int MAX_URGENT = 64;
 
@@ -35,13 +40,16 @@ public final class PushQueue {
     /** Longest time for which an unanswered receipt request keeps a temporary connection from making room. */
     private static final long ANSWER_MILLIS = 1_000;
 
+    /** Time without room after which a connection is full, and not just writing a message. */
+    private static final long FULL_MILLIS = 50;
+
     private final Map<String, SendCursors> backlogs = new SparseMap<>();
 
     /** Topics whose backlog may be sent, the next one first. Others wait for the end of their window. */
     private final Set<String> released = new SparseSet<>();
 
-    /** Origins to announce, by topic. */
-    private final Map<String, Set<NodeId>> announcements = new SparseMap<>();
+    /** The origins to announce. */
+    private final Map<Subject, Set<NodeId>> announcements = new SparseMap<>();
 
     /** Topics that need a message which asks the peer to stop pushing them. */
     private final Set<String> prunes = new SparseSet<>();
@@ -68,6 +76,8 @@ public final class PushQueue {
 
     private long answersUntilMillis;
 
+    private record Subject(String topic, Purpose purpose) {}
+
     private record Unmoved(long watermark, int times) {}
 
     /**
@@ -85,7 +95,7 @@ public final class PushQueue {
     }
 
     /** Origins of one topic to announce. */
-    public record Announcement(String topic, Set<NodeId> origins) {}
+    public record Announcement(String topic, Purpose purpose, Set<NodeId> origins) {}
 
     // Cursors
 
@@ -141,9 +151,11 @@ public final class PushQueue {
         released.add(topic);
     }
 
-    /** Announces to the peer that this node holds more of this origin. */
-    public void announce(String topic, NodeId origin) {
-        announcements.computeIfAbsent(topic, unknown -> new SparseSet<>()).add(origin);
+    /** Announces this node's watermark of an origin to the peer. */
+    public void announce(String topic, NodeId origin, Purpose purpose) {
+        announcements
+                .computeIfAbsent(new Subject(topic, purpose), unknown -> new SparseSet<>())
+                .add(origin);
     }
 
     /** Asks the peer not to push this topic to this node. */
@@ -185,11 +197,32 @@ public final class PushQueue {
         return pollFirst(released);
     }
 
-    /** Removes and returns the oldest announcement; null if there is none. */
-    @Nullable
-    public Announcement pollAnnouncement() {
-        Map.Entry<String, Set<NodeId>> first = pollFirst(announcements.entrySet());
-        return first == null ? null : new Announcement(first.getKey(), first.getValue());
+    /**
+     * Removes and returns the oldest announcement; null if there is none. An origin is announced only after its waiting
+     * pushes, so the peer knows that what it still lacks then is not on its way.
+     */
+    public @Nullable Announcement pollAnnouncement() {
+        if (announcements.isEmpty()) {
+            return null;
+        }
+        for (Map.Entry<Subject, Set<NodeId>> waiting : announcements.entrySet()) {
+            Subject subject = waiting.getKey();
+            Set<NodeId> due = waiting.getValue();
+            SendCursors backlog = released.contains(subject.topic) && subject.purpose != Purpose.QUERY
+                    ? backlogs.get(subject.topic)
+                    : null;
+            if (backlog == null || !backlog.origins().containsAll(due)) {
+                announcements.remove(subject);
+                if (backlog != null) {
+                    backlog.origins().stream()
+                            .filter(due::contains)
+                            .forEach(origin -> announce(subject.topic, origin, subject.purpose));
+                    due.removeAll(backlog.origins());
+                }
+                return new Announcement(subject.topic, subject.purpose, due);
+            }
+        }
+        return null;
     }
 
     private static <T> @Nullable T pollFirst(Set<T> set) {
@@ -210,7 +243,41 @@ public final class PushQueue {
 
     /** Removes the backlog of a topic, when a push contains all of it. */
     public void complete(String topic) {
-        backlogs.remove(topic);
+        SendCursors removed = backlogs.remove(topic);
+        if (removed != null) {
+            removed.close();
+        }
+    }
+
+    /** Returns whether writes of an origin are part of a backlog that takes several pushes. */
+    public boolean isWorkingOff(String topic, NodeId origin) {
+        SendCursors backlog = backlogs.get(topic);
+        return backlog != null && backlog.isBehind() && backlog.origins().contains(origin);
+    }
+
+    /** Replaces a backlog that waits for the line by announcements, since the peer receives it from another node. */
+    public void abandonBacklog(String topic, long nowMillis) {
+        SendCursors backlog = backlogs.get(topic);
+        boolean isSocketFull = !ready && nowMillis - sentMillis >= FULL_MILLIS;
+        if (backlog != null && (backlog.isBehind() || isSocketFull)) {
+            backlog.origins().forEach(origin -> announce(topic, origin, Purpose.REPORT));
+            complete(topic);
+        }
+    }
+
+    /** Returns the topics of which each push since that time has left a backlog. */
+    public List<String> topicsBehindSince(long millis) {
+        return backlogs.isEmpty()
+                ? List.of()
+                : backlogs.entrySet().stream()
+                        .filter(backlog -> backlog.getValue().behindSinceMillis() <= millis)
+                        .map(Map.Entry::getKey)
+                        .toList();
+    }
+
+    /** Ends the passes, when the connection has closed. */
+    void close() {
+        backlogs.values().forEach(SendCursors::close);
     }
 
     /** Cuts the delta that the peer lacks, up to the budget; the topic goes to the end of the queue if more is left. */
@@ -242,9 +309,9 @@ public final class PushQueue {
     }
 
     void forget(String topic) {
-        backlogs.remove(topic);
+        complete(topic);
         released.remove(topic);
-        announcements.remove(topic);
+        announcements.keySet().removeIf(subject -> subject.topic.equals(topic));
         prunes.remove(topic);
         unmoved.keySet().removeIf(history -> history.topic().equals(topic));
     }

@@ -7,25 +7,48 @@ import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.History;
+import io.fluxgossip.protocol.store.Pass;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of one topic that one peer still has to receive, as a cursor into the history of each origin in which the
  * peer is behind. Origins without a cursor are believed to be complete on the peer, so an idle connection needs no
  * memory, and a slow one a few words for each origin.
+ *
+ * <p>A backlog that exceeds one push is sent in <i>rounds</i>, in which each origin has one {@link Pass}. The passes
+ * take turns. An origin that has finished its pass waits for the next round, except with a few small writes. So a round
+ * takes little more time than the whole topic would.
  */
 final class SendCursors {
 
     private static final Comparator<Run> BY_ORIGIN = Comparator.comparing(Run::origin);
 
+    /** The origins that have finished their passes may together take this fraction of each push. */
+    private static final int EXTRA_SHARE_DIVISOR = 16;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final Map<NodeId, Cursor> cursors = new SparseMap<>();
+
+    /** The origins that have finished their passes in this round. */
+    private Set<NodeId> finished = Set.of();
+
+    /** When a push first had no room for the whole backlog. */
+    private long behindSinceMillis = NEVER;
+
+    /** Whether the next entry has not fitted into the last push after others. */
+    private boolean needsWholePush;
 
     private static final class Cursor {
         /** The timestamp up to which the peer holds the history. */
@@ -33,8 +56,18 @@ final class SendCursors {
         /** The number of writes behind the cursor, including those that are superseded by now. */
         long changes;
 
+        @Nullable
+        Pass pass;
+
         Cursor(long at) {
             this.at = at;
+        }
+
+        void endPass() {
+            if (pass != null) {
+                pass.close();
+                pass = null;
+            }
         }
     }
 
@@ -84,6 +117,7 @@ final class SendCursors {
         if (cursor != null) {
             cursor.at = Math.max(cursor.at, to);
             if (cursor.at >= watermark) {
+                cursor.endPass();
                 cursors.remove(origin);
             }
         }
@@ -92,31 +126,112 @@ final class SendCursors {
     /** Cuts a delta from the backlog, up to the budget, and moves the cursors to its end. */
     Delta takeDelta(Replica replica, Budget budget, CoreContext context) {
         List<Run> runs = new ArrayList<>();
+        if (!finished.isEmpty() && !needsWholePush) {
+            addSmallBacklogs(replica, budget, context, runs);
+        }
+        NodeId interrupted = null;
         Iterator<Map.Entry<NodeId, Cursor>> rest = cursors.entrySet().iterator();
-        while (rest.hasNext() && !budget.isSpent()) {
+        while (rest.hasNext() && !budget.isSpent() && interrupted == null) {
             Map.Entry<NodeId, Cursor> next = rest.next();
+            NodeId origin = next.getKey();
             Cursor cursor = next.getValue();
-            History history = replica.historyForSending(next.getKey());
-            if (history == null || history.watermark() <= cursor.at) {
-                rest.remove();
+            History history = replica.historyForSending(origin);
+            if (finished.contains(origin)) {
                 continue;
             }
-            Run run = history.readSegment(cursor.at, history.watermark(), budget);
-            if (run == null) {
-                break;
+            if (history != null && !read(history, cursor, budget, context, runs)) {
+                interrupted = origin;
+                continue;
             }
-            runs.add(run);
-            cursor.at = run.upTo();
-            if (run.upTo() == history.watermark()) {
-                context.count(
-                        Counter.CONFLATED_FOR_PEERS,
-                        Math.max(0, cursor.changes - run.entries().size()));
+            cursor.endPass();
+            if (isBehind()) {
+                finished.add(origin);
+            }
+            if (history == null || history.watermark() <= cursor.at) {
                 rest.remove();
-            } else {
-                cursor.changes = Math.max(0, cursor.changes - run.entries().size());
             }
+        }
+        boolean hasHadItsTurn =
+                !runs.isEmpty() && runs.get(runs.size() - 1).origin().equals(interrupted);
+        needsWholePush = interrupted != null && !hasHadItsTurn;
+        if (interrupted != null && hasHadItsTurn) {
+            cursors.put(interrupted, Objects.requireNonNull(cursors.remove(interrupted)));
+        }
+        if (!cursors.isEmpty()) {
+            beginPasses(replica, context);
         }
         runs.sort(BY_ORIGIN);
         return new Delta(runs).toldAt(context.leaseMillis());
+    }
+
+    /**
+     * Adds the next segment of a history, and returns whether that has reached the end of its pass, or the watermark.
+     */
+    private static boolean read(History history, Cursor cursor, Budget budget, CoreContext context, List<Run> runs) {
+        Pass pass = cursor.pass;
+        long end = pass == null ? history.watermark() : pass.end();
+        if (end <= cursor.at) {
+            return true;
+        }
+        Run run = pass == null ? history.readSegment(cursor.at, end, budget) : pass.read(cursor.at, budget);
+        if (run == null) {
+            return false;
+        }
+        runs.add(run);
+        cursor.at = run.upTo();
+        cursor.changes = Math.max(0, cursor.changes - run.entries().size());
+        if (cursor.at == history.watermark()) {
+            context.count(Counter.CONFLATED_FOR_PEERS, cursor.changes);
+        }
+        return cursor.at == end;
+    }
+
+    /** Adds the writes of origins that have finished their passes, if they are few. */
+    private void addSmallBacklogs(Replica replica, Budget budget, CoreContext context, List<Run> runs) {
+        int room = context.config().deltaBytes() / EXTRA_SHARE_DIVISOR;
+        for (NodeId origin : finished) {
+            Cursor cursor = cursors.get(origin);
+            History history = cursor == null ? null : replica.historyForSending(origin);
+            if (cursor != null && history != null && history.bytesAfter(cursor.at, room) < room) {
+                room -= history.bytesAfter(cursor.at, room) + WireSize.runHeader(origin);
+                if (read(history, cursor, budget, context, runs)) {
+                    cursors.remove(origin);
+                }
+            }
+        }
+    }
+
+    /** Begins the next round if this one is over, and a pass for each origin that has had none in it. */
+    private void beginPasses(Replica replica, CoreContext context) {
+        if (!isBehind() || finished.containsAll(cursors.keySet())) {
+            finished = new LinkedHashSet<>();
+        }
+        behindSinceMillis = Math.min(behindSinceMillis, context.nowMillis());
+        cursors.forEach((origin, cursor) -> {
+            History history =
+                    cursor.pass != null || finished.contains(origin) ? null : replica.historyForSending(origin);
+            if (history != null) {
+                cursor.pass = new Pass(history, cursor.at, history.watermark(), context.supersededBytes());
+            }
+        });
+    }
+
+    /** Returns whether a push has had no room for the whole backlog. */
+    boolean isBehind() {
+        return behindSinceMillis != NEVER;
+    }
+
+    long behindSinceMillis() {
+        return behindSinceMillis;
+    }
+
+    Set<NodeId> origins() {
+        return cursors.keySet();
+    }
+
+    void close() {
+        if (isBehind()) {
+            cursors.values().forEach(Cursor::endPass);
+        }
     }
 }

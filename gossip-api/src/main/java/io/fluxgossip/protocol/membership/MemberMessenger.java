@@ -22,6 +22,9 @@ public interface MemberMessenger {
     /** Dials a peer again without the usual pause after a failed attempt. */
     void redial(NodeId peer);
 
+    /** Tries to replace the connection to a peer, if nothing has arrived on it since that time. */
+    void renewIfSilent(NodeId peer, long sinceMillis);
+
     /** Sends a message to a peer ahead of all pushes. */
     void send(NodeId peer, Message.Notice notice);
 

@@ -5,6 +5,10 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
+import io.fluxgossip.protocol.membership.ProbeAttempt.Action;
+import io.fluxgossip.protocol.membership.ProbeAttempt.Pace;
+import io.fluxgossip.protocol.membership.ProbeAttempt.Route;
+import io.fluxgossip.protocol.membership.ProbeAttempt.Stage;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import java.util.Collection;
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All nodes probe a suspected member. So a final probe is <i>sparing</i> once another node suspects the member too,
  * unless messages are being lost, and while this node is isolated: it lasts as long, but sends only in its first,
- * second, every eighth and last attempt.
+ * second, every eighth and last attempt. {@link ProbeAttempt} decides who is asked in each attempt.
  *
  * <p>If the member cannot be dialled, only helpers are used, with at most two more attempts before the suspicion,
  * and two after its timeout. If its address refuses connections, its process has probably ended, so a final probe
@@ -52,9 +56,6 @@ final class ProbeDetector {
 
     /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
     private static final int RECEIVING_TRIES = 2;
-
-    /** A sparing probe sends to its member at every attempt whose number is a multiple of this. */
-    private static final int SPARING_PERIOD = 8;
 
     /** While more probes run, as after the loss of a zone, only their last attempts dial helpers. */
     private static final int FEW_PROBES = 8;
@@ -122,6 +123,13 @@ final class ProbeDetector {
 
         boolean isReceiving() {
             return receivingTries >= RECEIVING_TRIES;
+        }
+
+        Route route() {
+            if (refusedSinceMillis != null) {
+                return Route.REFUSED;
+            }
+            return isUndiallable ? Route.UNDIALLABLE : Route.DIRECT;
         }
     }
 
@@ -200,10 +208,7 @@ final class ProbeDetector {
             } else if (isTimeToConfirm) {
                 suspicions.suspectOrFail(peer, /* isFinal= */ false, probe.isReceiving());
             }
-            if (probe.isUndiallable && isDirectAttempt(peer, probe, probe.attempts + 1)) {
-                messenger.redial(peer);
-            }
-            retry(peer, probe);
+            retry(peer, probe, /* mayRedial= */ true);
         } else {
             giveUp(peer, probe);
         }
@@ -280,7 +285,7 @@ final class ProbeDetector {
             if (!probe.isUndiallable && hasTriesLeft) {
                 probe.isUndiallable = true;
                 probe.tries = Math.max(probe.tries, detection.tries() - INDIRECT_ONLY_TRIES);
-                retry(peer, probe);
+                retry(peer, probe, /* mayRedial= */ false);
             }
         }
     }
@@ -308,7 +313,7 @@ final class ProbeDetector {
             finalProbe.isUndiallable = true;
             finalProbe.refusedSinceMillis = context.nowMillis();
             probes.put(peer, finalProbe);
-            retry(peer, finalProbe);
+            retry(peer, finalProbe, /* mayRedial= */ false);
         } else if (running.tries > INDIRECT_ONLY_TRIES && hasRefusalTimedOut(running.refusedSinceMillis)) {
             giveUp(peer, running);
         }
@@ -324,7 +329,7 @@ final class ProbeDetector {
         if (row != null && (probe == null || !probe.isFinal)) {
             Probe finalProbe = new Probe(/* isFinal= */ true, row);
             probes.put(peer, finalProbe);
-            retry(peer, finalProbe);
+            retry(peer, finalProbe, /* mayRedial= */ false);
             if (row.hasAnsweredSinceChange() && messenger.connectedPeers().contains(peer)) {
                 messenger.contact(peer);
             }
@@ -332,42 +337,40 @@ final class ProbeDetector {
     }
 
     /**
-     * Makes the next attempt. A single message may simply have been lost, so helpers are used from the second attempt
-     * on, or at once if the member cannot be dialled. A sparing probe uses them in its second and its last attempt, and
-     * an isolated node never. The last attempt also asks neighbours of the member.
+     * Makes the next attempt.
+     *
+     * @param mayRedial false if the probe has just begun, or a dial has just failed
      */
-    private void retry(NodeId peer, Probe probe) {
+    private void retry(NodeId peer, Probe probe, boolean mayRedial) {
         probe.tries++;
         probe.attempts++;
-        if (!probe.isUndiallable && isDirectAttempt(peer, probe, probe.attempts)) {
+        Set<Action> plan = new ProbeAttempt(stageOf(probe), probe.route(), paceOf(peer, probe), probe.attempts).plan();
+        if (plan.contains(Action.REDIAL) && mayRedial) {
+            messenger.redial(peer);
+        }
+        if (plan.contains(Action.RENEW)) {
+            messenger.renewIfSilent(peer, probe.attemptStartMillis);
+        }
+        if (plan.contains(Action.PING)) {
             messenger.send(peer, new Message.PingReq(peer));
         }
-        if (!isSparing(peer, probe)) {
-            if (probe.isUndiallable || probe.tries > 1) {
-                askHelpers(peer, probe);
-            }
-        } else if (!health.isIsolated() && (probe.attempts == 2 || isLastAttempt(probe))) {
-            askThrough(helpers.select(peer, /* mayDialNeighbour= */ false), peer);
+        if (plan.contains(Action.HELPERS)) {
+            askHelpers(peer, plan);
         }
-        if (isLastAttempt(probe) && !probe.hasAskedNeighbours && !health.isIsolated()) {
+        if (plan.contains(Action.NEIGHBOURS) && !probe.hasAskedNeighbours) {
             probe.hasAskedNeighbours = true;
             askThrough(helpers.selectLast(peer, suspicions.isConfirmedByOthers(peer)), peer);
         }
         armTimeout(peer, probe);
     }
 
-    /**
-     * Asks helpers to probe a member. If an accusation may follow, also probes some other member: its answer shows that
-     * this node is not the one that is cut off.
-     */
-    private void askHelpers(NodeId peer, Probe probe) {
-        boolean mayDialNeighbour = probe.isUndiallable && probes.size() <= FEW_PROBES;
-        Set<NodeId> selected = helpers.select(peer, mayDialNeighbour);
-        if (probe.refusedSinceMillis != null && probe.tries == INDIRECT_ONLY_TRIES) {
+    private void askHelpers(NodeId peer, Set<Action> plan) {
+        Set<NodeId> selected = helpers.select(peer, plan.contains(Action.DIAL_HELPER) && probes.size() <= FEW_PROBES);
+        if (plan.contains(Action.MANY_HELPERS)) {
             selected.addAll(helpers.selectMany(peer));
         }
         askThrough(selected, peer);
-        if (probe.isFinal || probe.tries > detection.tries() - RECEIVING_TRIES) {
+        if (plan.contains(Action.WITNESS)) {
             helpers.selectWitness(peer, selected)
                     .ifPresent(witness -> messenger.send(witness, new Message.PingReq(witness)));
         }
@@ -377,14 +380,19 @@ final class ProbeDetector {
         selected.forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
     }
 
-    /** Whether most attempts of a probe only let time pass, since many probes like it are running. */
-    private boolean isSparing(NodeId peer, Probe probe) {
-        return probe.isFinal && (health.isIsolated() || (suspicions.otherAccusers(peer) > 0 && !health.isLossy()));
+    /** Only final probes are sparing, since all nodes run them. */
+    private Pace paceOf(NodeId peer, Probe probe) {
+        if (probe.isFinal && health.isIsolated()) {
+            return Pace.ISOLATED;
+        }
+        return probe.isFinal && suspicions.otherAccusers(peer) > 0 && !health.isLossy() ? Pace.SPARING : Pace.FULL;
     }
 
-    /** Whether the attempt with this number sends to the member itself, or dials it. */
-    private boolean isDirectAttempt(NodeId peer, Probe probe, int attempt) {
-        return !isSparing(peer, probe) || attempt == 1 || attempt % SPARING_PERIOD == 0 || isLastAttempt(probe);
+    private Stage stageOf(Probe probe) {
+        if (probe.isFinal) {
+            return isLastAttempt(probe) ? Stage.LAST : Stage.SUSPECTED;
+        }
+        return probe.tries > detection.tries() - RECEIVING_TRIES ? Stage.BEFORE_SUSPICION : Stage.EARLY;
     }
 
     /** Whether the member fails if the current attempt of a final probe, or the dial after it, gets no answer. */

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.message;
 
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.ConnectionRefusedException.Reason;
 import io.fluxgossip.model.Names;
@@ -16,8 +17,10 @@ import java.util.Optional;
  * @param protocol version of the protocol, 1 or more; nodes whose versions differ by more than 1 refuse each other
  * @param speaker the member state of the sending node, as reported by that node itself
  * @param maxMessageBytes size of the largest message that the sending node accepts; 0 if it states no limit
+ * @param search empty, unless the sender is dialling the addresses of members that it has lost: then hashes of these
+ *     addresses and of its members, by which a node of another cluster at such an address knows that it is not meant
  */
-public record Hello(String cluster, int protocol, MemberState speaker, int maxMessageBytes) {
+public record Hello(String cluster, int protocol, MemberState speaker, int maxMessageBytes, Bytes search) {
 
     /** The version of the protocol that this library implements. */
     public static final int PROTOCOL = 1;
@@ -31,6 +34,7 @@ public record Hello(String cluster, int protocol, MemberState speaker, int maxMe
     public Hello {
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(speaker, "speaker");
+        Objects.requireNonNull(search, "search");
         if (protocol < 1) {
             throw new IllegalArgumentException("the protocol version must be at least 1, was " + protocol);
         }
@@ -51,6 +55,16 @@ public record Hello(String cluster, int protocol, MemberState speaker, int maxMe
     /** Creates a hello that states no limit for the size of messages. */
     public Hello(String cluster, int protocol, MemberState speaker) {
         this(cluster, protocol, speaker, 0);
+    }
+
+    /** Creates the hello of a node that searches for no member. */
+    public Hello(String cluster, int protocol, MemberState speaker, int maxMessageBytes) {
+        this(cluster, protocol, speaker, maxMessageBytes, Bytes.EMPTY);
+    }
+
+    /** Returns this hello as the answer to another one. A search concerns only the nodes that are dialled. */
+    public Hello withoutSearch() {
+        return new Hello(cluster, protocol, speaker, maxMessageBytes);
     }
 
     /**

@@ -116,11 +116,28 @@ public sealed interface Message {
      * @param held the sender's watermarks for some origins
      * @param hops number of connections that the entries would have travelled in a push; 0 if unknown
      */
-    record Announce(String topic, Digest held, int hops) implements Notice {
+    record Announce(String topic, Digest held, int hops, Purpose purpose) implements Notice {
+
+        /** Why watermarks are sent. Nodes of earlier versions read each announcement as a {@link #REPORT}. */
+        public enum Purpose {
+            /** The entries may be on their way to the peer from another node. */
+            REPORT,
+            /** The sender has no further push of these origins for the peer, which is to fetch what it lacks. */
+            OFFER,
+            /** The sender requests an {@link #OFFER} of these origins, after the pushes that wait for it. */
+            QUERY
+        }
+
         public Announce {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(held, "held");
+            Objects.requireNonNull(purpose, "purpose");
             checkHops(hops);
+        }
+
+        /** Creates a report. */
+        public Announce(String topic, Digest held, int hops) {
+            this(topic, held, hops, Purpose.REPORT);
         }
 
         /** Creates an announcement with an unknown number of hops. */

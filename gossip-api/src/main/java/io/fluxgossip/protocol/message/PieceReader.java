@@ -12,4 +12,7 @@ public interface PieceReader {
      * @param nowMillis the current time of the answering node
      */
     Message.Piece next(long nowMillis);
+
+    /** Releases what the reader holds, when the stream has ended in any way. Further calls do nothing. */
+    default void close() {}
 }

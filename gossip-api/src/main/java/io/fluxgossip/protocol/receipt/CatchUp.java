@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.receipt;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.membership.Roster;
@@ -8,6 +9,7 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ abstract class CatchUp implements PeerState.Listener {
     private static final class Peer {
         private Phase phase = Phase.UNKNOWN;
         private @Nullable PeerState state;
+        private @Nullable Digest firstDigest;
         private long askMillis;
         private int answers;
     }
@@ -97,6 +100,9 @@ abstract class CatchUp implements PeerState.Listener {
                 && (peer.phase != Phase.COMPARING || state.showsNoDifference())) {
             if (peer.state == null || !Objects.equals(peer.state.digest(), state.digest())) {
                 progressMillis = wait.now();
+            }
+            if (peer.firstDigest == null && !state.isDiverged()) {
+                peer.firstDigest = state.digest();
             }
             peer.state = state;
             peer.phase = Phase.BEHIND;
@@ -165,6 +171,11 @@ abstract class CatchUp implements PeerState.Listener {
     final @Nullable PeerState stateOf(NodeId id) {
         Peer peer = peers.get(id);
         return peer == null ? null : peer.state;
+    }
+
+    /** Returns the first conclusive digest that a peer has sent. */
+    final Optional<Digest> firstDigestOf(NodeId id) {
+        return Optional.ofNullable(peers.get(id)).map(peer -> peer.firstDigest);
     }
 
     /** Returns the states of the peers whose digests are not covered. */

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.receipt;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.membership.Roster;
@@ -30,10 +31,17 @@ final class InboundCatchUp extends CatchUp {
                 && (state.comparedFingerprint() != null || !replica.hasRefusedWrites());
     }
 
+    /** Under a backlog the latest digest is never covered, so it only lowers the first one. */
     @Override
     boolean isCovered(NodeId peer, PeerState state) {
-        return state.showsNoDifference()
-                || replica.originsBehind(Objects.requireNonNull(state.digest())).isEmpty();
+        if (state.showsNoDifference()) {
+            return true;
+        }
+        Digest latest = Objects.requireNonNull(state.digest());
+        Digest first = firstDigestOf(peer).orElse(latest);
+        return replica.originsBehind(latest)
+                .where((origin, known) -> known < first.watermark(origin))
+                .isEmpty();
     }
 
     /** Expired events are not waited for, and neither are refused entries that this node may do without. */
@@ -41,7 +49,14 @@ final class InboundCatchUp extends CatchUp {
     boolean needsComparison(PeerState state) {
         return !replica.holdsEvents()
                 && !replica.hasRefusedWrites()
-                && (!state.isProvenBy(replica) || topic.droppedValues().areDue());
+                && (!isLatestCovered(state)
+                        || !state.isProvenBy(replica)
+                        || topic.droppedValues().areDue());
+    }
+
+    private boolean isLatestCovered(PeerState state) {
+        return state.showsNoDifference()
+                || replica.originsBehind(Objects.requireNonNull(state.digest())).isEmpty();
     }
 
     @Override

@@ -54,6 +54,20 @@ final class StateInquiries {
     /** Number of exchange intervals after which a write is late if the topic does not push. */
     private static final int LATE_INTERVALS = 10;
 
+    /**
+     * Size of the list of writes in a retry. Until one of these has arrived, a longer list would only fill the line.
+     */
+    private static final int RETRY_LIST_BYTES = 512;
+
+    /** Shortest time between two retries while bulk is crossing the line. */
+    private static final long BUSY_RETRY_MILLIS = 5_000;
+
+    /** Time after which an answer is lost although bulk is crossing the line. */
+    private static final long BUSY_ANSWER_MILLIS = 30_000;
+
+    /** Number of members that may list their keys while those are still crossing a slow line. */
+    private static final int FEW_LISTS = 5;
+
     private enum Phase {
         WAITING,
         PROVING,
@@ -182,6 +196,8 @@ final class StateInquiries {
         private long digestAskedMillis = Agenda.NEVER;
         private int retriesSinceProgress;
         private long progressMillis;
+        private long sentMillis;
+        private long proofStartWallMillis;
 
         MemberInquiry(Subject subject, TopicWaits waits) {
             this.subject = subject;
@@ -254,6 +270,7 @@ final class StateInquiries {
                 if (!isProofRunning) {
                     isProofRunning = true;
                     polls.replaceAll((poll, phase) -> phase == Phase.WAITING ? Phase.PROVING : phase);
+                    proofStartWallMillis = context.wallMillis();
                     proof.begin();
                 }
                 send();
@@ -306,6 +323,17 @@ final class StateInquiries {
 
         /** Sends the request that the proof needs next, or repeats the unanswered one. */
         private void send() {
+            if (question == null
+                    && proof.needsPageOfMember()
+                    && transfer.isReceivingOlderThan(topic, proofStartWallMillis)
+                    && asksManyMembers()) {
+                // Each member would list the keys that are on their way.
+                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+                retriesSinceProgress = 0;
+                scheduleRetry(0);
+                return;
+            }
+            sentMillis = context.nowMillis();
             if (proof.needsDigest()) {
                 digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
                 transfer.compare(member, topic);
@@ -319,7 +347,9 @@ final class StateInquiries {
         private ReceiptRouter.Question newQuestion() {
             Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
             long number = router.nextNumber();
-            int maxBytes = KeyComparison.maxListBytes(context, links.up(member));
+            int maxBytes = retriesSinceProgress > 0 && !proof.hasLastListHelped()
+                    ? RETRY_LIST_BYTES
+                    : KeyComparison.maxListBytes(context, links.up(member));
             ReceiptRequest request = topic.mayRead(member)
                     ? proof.createRequest(number, maxBytes, /* isRetry= */ retriesSinceProgress > 0)
                     : new ReceiptRequest(number, topic.name(), context.self(), 0);
@@ -333,6 +363,20 @@ final class StateInquiries {
             digestAskedMillis = Agenda.NEVER;
             retry.cancel();
             waits.cancel(checkArrivals);
+        }
+
+        private boolean isLineBusy() {
+            return proof.isAwaitingArrivals()
+                    ? transfer.isReceiving(topic)
+                    : question != null && question.sentTo.stream().anyMatch(transfer::isLineBusy);
+        }
+
+        private boolean asksManyMembers() {
+            return inquiries.keySet().stream()
+                            .filter(other ->
+                                    other.topic().equals(subject.topic()) && other.direction() == subject.direction())
+                            .count()
+                    > FEW_LISTS;
         }
 
         private void onAnswer(ReceiptAnswer answer) {
@@ -397,6 +441,17 @@ final class StateInquiries {
          */
         private void retry() {
             if (!isAwaited()) {
+                return;
+            }
+            if (proof.isAwaitingArrivals() && transfer.isReceiving(topic)) {
+                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+            }
+            if (isLineBusy()
+                    && context.nowMillis() - sentMillis
+                            < (question != null && receipt() == Receipt.NO_ANSWER
+                                    ? BUSY_ANSWER_MILLIS
+                                    : BUSY_RETRY_MILLIS)) {
+                scheduleRetry(0);
                 return;
             }
             retriesSinceProgress++;

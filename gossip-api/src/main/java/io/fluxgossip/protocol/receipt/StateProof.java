@@ -97,6 +97,9 @@ final class StateProof {
     /** The writes of the source that the target is not known to hold, by the hash of their key. */
     private final Map<Long, HashedWrite> missingWrites = new LinkedHashMap<>();
 
+    /** Whether the last answer to a list has resolved all of its writes. */
+    private boolean hasLastListHelped;
+
     private boolean usesWatermarks;
 
     /** The watermarks of the source that the target is not known to have reached, by origin. */
@@ -164,6 +167,10 @@ final class StateProof {
         return usesWatermarks;
     }
 
+    boolean hasLastListHelped() {
+        return hasLastListHelped;
+    }
+
     /** Makes later proofs use watermarks, since the member cannot compare keys. */
     void switchToWatermarks() {
         usesWatermarks = true;
@@ -200,6 +207,11 @@ final class StateProof {
     /** Whether the next step is an exchange that fetches the member's digest, since receipts do not contain it. */
     boolean needsDigest() {
         return usesWatermarks && !isMemberTarget && hasAnswer;
+    }
+
+    /** Whether the next answer would list the keys in which the member is ahead. */
+    boolean needsPageOfMember() {
+        return !isMemberTarget && !isCollecting() && isComparing() && memberReplicaId != NONE;
     }
 
     /** Whether the proof can continue only when writes of the member have arrived at this node. */
@@ -304,6 +316,9 @@ final class StateProof {
             comparedUpTo = Math.min(KeyRanges.POSITIONS, Math.max(comparedUpTo, findings.comparedUpTo()));
         }
         BitSet lackedByMember = findings.marked();
+        hasLastListHelped = !request.writes().isEmpty()
+                && lackedByMember.cardinality()
+                        == (isMemberTarget ? 0 : request.writes().size());
         for (int i = 0; i < request.writes().size(); i++) {
             // A write of this node is resolved when the member holds it. A write that this node awaits from the member
             // is resolved when the member no longer holds it, since it will not arrive then.

@@ -26,4 +26,13 @@ public interface WriteTransfer {
 
     /** Requests a write from any peer, since its origin may be gone or out of reach. */
     void fetchFromAnyPeer(OpenTopic topic, Version version);
+
+    /** Returns whether bulk is crossing the connection to a peer, so that an answer is probably late, and not lost. */
+    boolean isLineBusy(NodeId peer);
+
+    /** Returns whether bulk of a topic is arriving. */
+    boolean isReceiving(OpenTopic topic);
+
+    /** Returns whether a slow line is still delivering writes to a topic from before that time. */
+    boolean isReceivingOlderThan(OpenTopic topic, long wallMillis);
 }

@@ -86,6 +86,16 @@ public final class DeltaBuilder {
         return missingEntries >= count;
     }
 
+    /** Returns whether the entries of these origins after the given watermarks take at least so many bytes. */
+    public boolean hasBytesAfter(Digest peerWatermarks, int bytes) {
+        int missing = bytes;
+        for (Map.Entry<NodeId, Long> watermark : peerWatermarks.watermarks().entrySet()) {
+            History history = histories.get(watermark.getKey());
+            missing -= history == null ? 0 : history.bytesAfter(watermark.getValue(), missing);
+        }
+        return missing <= 0;
+    }
+
     /**
      * Returns a Bloom filter of the writes that a peer need not send: the held ones, including deletes, and the refused
      * ones.

@@ -15,6 +15,7 @@ import io.fluxgossip.protocol.table.VersionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class History {
     // The range in which owned values or events were dropped for lack of room, although they were current.
     private long droppedAfter = Long.MAX_VALUE;
     private long droppedUpTo;
+
+    /** The transfers of this history that are under way. */
+    private List<Pass> passes = List.of();
 
     History(NodeId origin, GcWatermark gcWatermark) {
         this.origin = origin;
@@ -145,6 +149,23 @@ public final class History {
         entries.remove(entry.timestamp());
     }
 
+    void addPass(Pass pass) {
+        passes = Stream.concat(passes.stream(), Stream.of(pass)).toList();
+    }
+
+    void removePass(Pass pass) {
+        passes = passes.stream().filter(other -> !other.equals(pass)).toList();
+    }
+
+    /**
+     * Offers an entry that a write with this timestamp has superseded to the passes, which may not have sent it yet.
+     */
+    void onSuperseded(Entry entry, long byTimestamp) {
+        for (int i = 0; i < passes.size(); i++) {
+            passes.get(i).onSuperseded(entry, byTimestamp);
+        }
+    }
+
     /** Replaces the entry that has the same version. */
     void replace(Entry entry) {
         entries.replace(entry);
@@ -206,6 +227,17 @@ public final class History {
     /** Returns the number of entries after a timestamp, or {@code maxCount} if there are more. */
     int countEntriesAfter(long after, int maxCount) {
         return entries.countAfter(after, maxCount);
+    }
+
+    /** Returns the size of the entries after a timestamp in a message. Counting stops when it has reached the limit. */
+    public int bytesAfter(long after, int limit) {
+        int bytes = 0;
+        for (int position = entries.positionAfter(after);
+                position != Timeline.NONE && bytes < limit;
+                position = entries.next(position)) {
+            bytes += WireSize.entry(entries.get(position));
+        }
+        return bytes;
     }
 
     /** Adds the versions of all current and refused writes to a Bloom filter, so that a peer does not send them. */

@@ -169,6 +169,7 @@ final class KeyIndex {
         writtenKeys.add(keyHash);
         if (previous != null) {
             History previousHistory = removeFromHistory(previous, history);
+            previousHistory.onSuperseded(previous, entry.timestamp());
             recordSuperseded(keyHash, previousHistory, previous.timestamp(), history, entry.timestamp());
         } else if (dormantCount > 0) {
             supersedeDormant(keyHash, history, entry.timestamp());

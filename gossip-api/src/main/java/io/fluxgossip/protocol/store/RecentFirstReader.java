@@ -8,6 +8,8 @@ import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
+import io.fluxgossip.protocol.message.Run;
+import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -66,11 +68,18 @@ public final class RecentFirstReader implements PieceReader {
         Budget budget = recent.newBudget();
         Message.State first = recent.next(nowMillis, budget);
         Delta recentEvents = new Delta(Stream.concat(first.delta().runs().stream(), first.beyondGaps().runs().stream())
+                .sorted(Comparator.comparing(Run::origin).thenComparingLong(Run::after))
                 .toList());
         if (!first.last()) {
             return new Message.State(first.topic(), Delta.EMPTY, recentEvents, /* last= */ false);
         }
         Message.State second = older.next(nowMillis, budget);
         return new Message.State(first.topic(), second.delta(), recentEvents, second.last());
+    }
+
+    @Override
+    public void close() {
+        recent.close();
+        older.close();
     }
 }

@@ -11,7 +11,10 @@ import io.fluxgossip.protocol.table.EntryTimeline;
 import io.fluxgossip.protocol.table.Timeline;
 import io.fluxgossip.protocol.table.VersionFilter;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +40,19 @@ final class SegmentReader {
     private int entryPosition;
     private int tombstonePosition;
 
-    /** Whether the next write is an entry rather than a dormant tombstone. Set by {@link #selectNext}. */
-    private boolean isAtEntry;
+    /** The superseded entries of the range that a {@link Pass} has kept, oldest first. */
+    private final Iterator<Entry> superseded;
+
+    private @Nullable Entry nextSuperseded;
+
+    private enum Kind {
+        ENTRY,
+        TOMBSTONE,
+        SUPERSEDED
+    }
+
+    /** The kind of the next write. Set by {@link #selectNext}. */
+    private Kind selected = Kind.ENTRY;
 
     // The content of the segment that is being built. Each list is allocated when its first element is added.
     private List<Entry> collectedEntries = List.of();
@@ -49,6 +63,12 @@ final class SegmentReader {
     private long lastVisited;
 
     SegmentReader(History history, long after, long upTo) {
+        this(history, after, upTo, Collections.emptyIterator());
+    }
+
+    SegmentReader(History history, long after, long upTo, Iterator<Entry> superseded) {
+        this.superseded = superseded;
+        this.nextSuperseded = superseded.hasNext() ? superseded.next() : null;
         this.history = history;
         this.after = after;
         this.upTo = upTo;
@@ -59,40 +79,52 @@ final class SegmentReader {
         this.lastVisited = after;
     }
 
-    /** Selects the older of the next entry and the next tombstone. Returns false if the range has no further write. */
+    /** Selects the oldest write that has not been visited. Returns false if the range has no further write. */
     private boolean selectNext() {
         boolean hasEntry = entryPosition != Timeline.NONE && entries.timestamp(entryPosition) <= upTo;
         boolean hasTombstone = tombstonePosition != Timeline.NONE && tombstones.timestamp(tombstonePosition) <= upTo;
-        isAtEntry = hasEntry
+        boolean isAtEntry = hasEntry
                 && (!hasTombstone || entries.timestamp(entryPosition) < tombstones.timestamp(tombstonePosition));
-        return hasEntry || hasTombstone;
+        selected = isAtEntry ? Kind.ENTRY : Kind.TOMBSTONE;
+        boolean hasCurrent = hasEntry || hasTombstone;
+        if (nextSuperseded != null && (!hasCurrent || nextSuperseded.timestamp() < selectedTimestamp())) {
+            selected = Kind.SUPERSEDED;
+            return true;
+        }
+        return hasCurrent;
     }
 
     private long selectedTimestamp() {
-        return isAtEntry ? entries.timestamp(entryPosition) : tombstones.timestamp(tombstonePosition);
+        return selected == Kind.TOMBSTONE
+                ? tombstones.timestamp(tombstonePosition)
+                : selectedEntry().timestamp();
+    }
+
+    private Entry selectedEntry() {
+        return selected == Kind.ENTRY ? entries.get(entryPosition) : Objects.requireNonNull(nextSuperseded);
     }
 
     private int selectedWireBytes() {
-        return isAtEntry ? WireSize.entry(entries.get(entryPosition)) : WireSize.DORMANT_TOMBSTONE;
+        return selected == Kind.TOMBSTONE ? WireSize.DORMANT_TOMBSTONE : WireSize.entry(selectedEntry());
     }
 
     /** Moves past the selected write. */
     private void advance() {
-        if (isAtEntry) {
-            entryPosition = entries.next(entryPosition);
-        } else {
-            tombstonePosition = tombstones.next(tombstonePosition);
+        switch (selected) {
+            case ENTRY -> entryPosition = entries.next(entryPosition);
+            case TOMBSTONE -> tombstonePosition = tombstones.next(tombstonePosition);
+            case SUPERSEDED -> nextSuperseded = superseded.hasNext() ? superseded.next() : null;
         }
     }
 
     /** Adds the selected write to the segment, and moves past it. */
     private void collect() {
         lastVisited = selectedTimestamp();
-        if (isAtEntry) {
+        if (selected != Kind.TOMBSTONE) {
             if (collectedEntries.isEmpty()) {
                 collectedEntries = new ArrayList<>();
             }
-            collectedEntries.add(entries.get(entryPosition));
+            collectedEntries.add(selectedEntry());
         } else {
             if (collectedTombstones.isEmpty()) {
                 collectedTombstones = new ArrayList<>();

@@ -59,13 +59,21 @@ public final class MissingUpdates {
          */
         private final Map<NodeId, Integer> announcers = new LinkedHashMap<>();
 
-        private final long sinceMillis;
+        private long sinceMillis;
+
+        /** The timestamp that had been announced at {@link #sinceMillis}. */
+        private long firstUpTo;
+
         private long upTo;
+
+        /** When {@link #upTo} was announced. */
+        private long extendedMillis;
 
         /** When the writes were last requested; 0 if they have not been. */
         private long requestedMillis;
 
-        private AwaitedWrites(long sinceMillis) {
+        private AwaitedWrites(long sinceMillis, long upTo) {
+            this.firstUpTo = upTo;
             this.sinceMillis = sinceMillis;
         }
 
@@ -129,12 +137,27 @@ public final class MissingUpdates {
         }
         AwaitedWrites awaited = awaitedByOrigin.get(origin);
         if (awaited == null || hasArrived(origin, awaited)) {
-            awaited = new AwaitedWrites(context.nowMillis());
+            awaited = new AwaitedWrites(context.nowMillis(), upTo);
             awaitedByOrigin.put(origin, awaited);
         }
-        awaited.upTo = Math.max(awaited.upTo, upTo);
+        if (upTo > awaited.upTo) {
+            awaited.upTo = upTo;
+            awaited.extendedMillis = context.nowMillis();
+        }
+        restartIfAdvanced(origin, awaited);
         awaited.announcers.put(announcer, hops);
         return true;
+    }
+
+    /**
+     * A history that only trails its announcements is never complete, so each wait ends with the writes that began it.
+     */
+    private void restartIfAdvanced(NodeId origin, AwaitedWrites awaited) {
+        if (replica.knownUpTo(origin) >= awaited.firstUpTo && !hasArrived(origin, awaited)) {
+            awaited.firstUpTo = awaited.upTo;
+            awaited.sinceMillis = awaited.extendedMillis;
+            awaited.requestedMillis = 0;
+        }
     }
 
     /**
@@ -164,7 +187,7 @@ public final class MissingUpdates {
      * Whether a write is younger than {@link #maxPushDelayMillis}. If the clocks of writer and reader differ, the write
      * is requested earlier or later than necessary.
      */
-    private boolean isRecent(long watermark) {
+    public boolean isRecent(long watermark) {
         return context.wallMillis() - (watermark >> Version.COUNTER_BITS) < maxPushDelayMillis();
     }
 
@@ -238,15 +261,21 @@ public final class MissingUpdates {
     /**
      * Drops finished waits, has the overdue writes requested, and schedules the next check.
      *
+     * @param checkArriving returns whether the writes of an origin are still on their way, and so only late
      * @param requester requests the overdue writes, given by origin; not called if there are none
      */
-    public void requestOverdue(Consumer<Map<NodeId, AwaitedWrites>> requester) {
+    public void requestOverdue(Predicate<NodeId> checkArriving, Consumer<Map<NodeId, AwaitedWrites>> requester) {
         alarm.onFired();
+        awaitedByOrigin.forEach(this::restartIfAdvanced);
         awaitedByOrigin.entrySet().removeIf(entry -> isFinished(entry.getKey(), entry.getValue()));
         Map<NodeId, AwaitedWrites> missing = new LinkedHashMap<>(awaitedByOrigin);
         missing.entrySet().removeIf(entry -> hasArrived(entry.getKey(), entry.getValue()));
-        Map<NodeId, AwaitedWrites> overdue = new LinkedHashMap<>(missing);
-        overdue.values().removeIf(awaited -> millisUntilOverdue(awaited) > 0);
+        Map<NodeId, AwaitedWrites> overdue = new LinkedHashMap<>();
+        missing.forEach((origin, awaited) -> {
+            if (millisUntilOverdue(awaited) <= 0 && !checkArriving.test(origin)) {
+                overdue.put(origin, awaited);
+            }
+        });
         if (!overdue.isEmpty()) {
             requester.accept(overdue);
         }

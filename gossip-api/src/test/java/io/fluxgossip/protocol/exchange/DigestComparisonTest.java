@@ -112,20 +112,28 @@ class DigestComparisonTest {
 
     /** An empty node fetches the state from one peer itself. Otherwise every peer would send it everything. */
     @Test
-    void largeDeltaIsPushedToEmptyPeerOnlyAfterItsSecondDigest() {
+    void largeDeltaIsOfferedToEmptyPeerOnlyAfterItsSecondDigest() {
         hold(X, 300);
-        assertThat(TwoCores.pushes(receiveDigest(Digest.EMPTY))).isEmpty();
-        assertThat(TwoCores.pushes(receiveDigest(Digest.EMPTY))).hasSize(1);
+        assertThat(receiveDigest(Digest.EMPTY)).noneMatch(Effect.Send.class::isInstance);
+        assertOnlyOffers(receiveDigest(Digest.EMPTY));
+
         cores = cores(ASYNC);
         hold(X, 300);
-        assertThat(TwoCores.pushes(receiveDigest(Digest.of(Y, 1))))
-                .as("it is not new")
-                .hasSize(1);
+        assertOnlyOffers(receiveDigest(Digest.of(Y, 1)));
+
         cores = cores(ASYNC);
         hold(X, 100);
         assertThat(TwoCores.pushes(receiveDigest(Digest.EMPTY)))
                 .as("that is little")
                 .hasSize(1);
+    }
+
+    private static void assertOnlyOffers(List<Effect> effects) {
+        assertThat(effects)
+                .filteredOn(Effect.Send.class::isInstance)
+                .singleElement()
+                .matches(effect -> ((Effect.Send) effect).message() instanceof Message.Announce announce
+                        && announce.purpose() == Message.Announce.Purpose.OFFER);
     }
 
     // Fresh writes

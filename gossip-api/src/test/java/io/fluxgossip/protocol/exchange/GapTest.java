@@ -96,8 +96,8 @@ class GapTest {
         List<Message.Push> pushes = fivePushes();
         List<Effect> seen = cores.receiveAtB(pushes.get(4));
         assertThat(TwoCores.asks(seen)).extracting(Effect.Ask::peer).containsExactly(cores.a);
-        List<Effect> again = cores.coreB.fired(
-                TwoCores.NOW, TwoCores.armed(seen, Timer.Kind.RETRY).timer());
+        Effect.Arm retry = TwoCores.armed(seen, Timer.Kind.RETRY);
+        List<Effect> again = cores.coreB.fired(TwoCores.NOW + retry.delayMillis(), retry.timer());
         assertThat(TwoCores.asks(again)).extracting(Effect.Ask::peer).containsExactly(c);
         assertThat(again).as("until it has come").anyMatch(Effect.Arm.class::isInstance);
     }

@@ -29,9 +29,9 @@ class GapsTest {
 
     /** Marks the due requests as sent, and returns whether there were any. */
     private static boolean ask(Gaps gaps) {
-        boolean asks = !gaps.dueRequests().isEmpty();
+        boolean asks = !due(gaps).isEmpty();
         if (asks) {
-            gaps.onRequested();
+            gaps.onRequested(due(gaps));
         }
         return asks;
     }
@@ -40,7 +40,7 @@ class GapsTest {
     void noGapCausesNoRequest() {
         Gaps gaps = gaps(Map.of());
         gaps.check(gaps);
-        assertThat(gaps.dueRequests()).isEmpty();
+        assertThat(due(gaps)).isEmpty();
         assertThat(gaps.hasUnrequested()).isFalse();
         assertThat(gaps.hasUnfilled()).isFalse();
     }
@@ -50,7 +50,7 @@ class GapsTest {
         Gaps gaps = gaps(Map.of(A, 3L));
         gaps.add("t", A, 9);
         assertThat(gaps.hasUnrequested()).isTrue();
-        assertThat(gaps.dueRequests()).containsExactly(request("t", A, 3));
+        assertThat(due(gaps)).containsExactly(request("t", A, 3));
     }
 
     @Test
@@ -61,7 +61,7 @@ class GapsTest {
         gaps.add("u", A, 9);
         gaps.add("t", B, 7);
         Digest both = new Digest(new TreeMap<>(Map.of(A, 3L, B, 5L)));
-        assertThat(gaps.dueRequests()).containsExactly(request("t", B, 5), new DigestRequest.Fragment("u", both));
+        assertThat(due(gaps)).containsExactly(request("t", B, 5), new DigestRequest.Fragment("u", both));
     }
 
     @Test
@@ -71,9 +71,9 @@ class GapsTest {
         gaps.add("t", A, 5);
         gaps.add("t", A, 9);
         held.put(A, 5L);
-        assertThat(gaps.dueRequests()).containsExactly(request("t", A, 5));
+        assertThat(due(gaps)).containsExactly(request("t", A, 5));
         held.put(A, 9L);
-        assertThat(gaps.dueRequests()).isEmpty();
+        assertThat(due(gaps)).isEmpty();
         assertThat(gaps.hasUnrequested()).isFalse();
     }
 
@@ -84,9 +84,9 @@ class GapsTest {
         assertThat(ask(gaps)).isTrue();
         gaps.add("t", A, 9);
         gaps.add("t", A, 12);
-        assertThat(gaps.dueRequests()).isEmpty();
+        assertThat(due(gaps)).isEmpty();
         gaps.add("t", B, 1);
-        assertThat(gaps.dueRequests()).as("another one").containsExactly(request("t", B, 0));
+        assertThat(due(gaps)).as("another one").containsExactly(request("t", B, 0));
     }
 
     @Test
@@ -96,11 +96,11 @@ class GapsTest {
         gaps.add("t", A, 9);
         ask(gaps);
         gaps.add("t", A, 12);
-        assertThat(gaps.dueRequests()).isEmpty();
+        assertThat(due(gaps)).isEmpty();
         held.put(A, 9L);
         gaps.onAnswered();
         gaps.check(gaps);
-        assertThat(gaps.dueRequests()).containsExactly(request("t", A, 9));
+        assertThat(due(gaps)).containsExactly(request("t", A, 9));
     }
 
     @Test
@@ -111,7 +111,7 @@ class GapsTest {
         ask(gaps);
         held.put(A, 9L);
         gaps.add("t", A, 12);
-        assertThat(gaps.dueRequests()).containsExactly(request("t", A, 9));
+        assertThat(due(gaps)).containsExactly(request("t", A, 9));
     }
 
     @Test
@@ -124,7 +124,7 @@ class GapsTest {
         held.put(A, 9L);
         gaps.check(gaps);
         assertThat(gaps.hasUnfilled()).isFalse();
-        assertThat(gaps.dueRequests()).isEmpty();
+        assertThat(due(gaps)).isEmpty();
     }
 
     @Test
@@ -189,7 +189,7 @@ class GapsTest {
         Gaps other = gaps(Map.of());
         silent.check(other);
         Digest both = new Digest(new TreeMap<>(Map.of(A, 0L, B, 0L)));
-        assertThat(other.dueRequests()).containsExactly(new DigestRequest.Fragment("t", both));
+        assertThat(due(other)).containsExactly(new DigestRequest.Fragment("t", both));
     }
 
     @Test
@@ -200,12 +200,26 @@ class GapsTest {
         silent.add("t", A, 9);
         ask(silent);
         silent.check(other);
-        assertThat(other.dueRequests()).containsExactly(request("t", A, 0));
-        assertThat(silent.dueRequests()).isEmpty();
+        assertThat(due(other)).containsExactly(request("t", A, 0));
+        assertThat(due(silent)).isEmpty();
         assertThat(silent.hasUnfilled()).isTrue();
         held.put(A, 9L);
         silent.check(other);
         assertThat(silent.hasUnfilled()).isFalse();
-        assertThat(other.dueRequests()).as("it has come").isEmpty();
+        assertThat(due(other)).as("it has come").isEmpty();
+    }
+
+    @Test
+    void gapWaitsWhileItsHistoryIsBeingFetched() {
+        Gaps gaps = new Gaps((topic, origin) -> 0);
+        gaps.add("t", A, 9);
+        gaps.add("t", B, 9);
+        gaps.onRequested(gaps.dueRequests(history -> history.origin().equals(A)));
+
+        assertThat(due(gaps)).containsExactly(request("t", A, 0));
+    }
+
+    private static List<DigestRequest> due(Gaps of) {
+        return of.dueRequests(history -> false);
     }
 }

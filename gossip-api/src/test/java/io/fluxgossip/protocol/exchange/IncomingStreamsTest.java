@@ -43,9 +43,9 @@ class IncomingStreamsTest {
     @Test
     void requestsDuringAStreamCauseOneMoreRequestAfterIt() {
         IncomingStreams incomingStreams = new IncomingStreams();
-        assertThat(incomingStreams.beginState("t", all("t"))).isTrue();
-        assertThat(incomingStreams.beginState("t", rest("t"))).isFalse();
-        assertThat(incomingStreams.beginState("t", rest("t"))).isFalse();
+        assertThat(incomingStreams.beginState("t", all("t"), 0)).isTrue();
+        assertThat(incomingStreams.beginState("t", rest("t"), 0)).isFalse();
+        assertThat(incomingStreams.beginState("t", rest("t"), 0)).isFalse();
         assertThat(incomingStreams.endState("t")).isTrue();
         assertThat(incomingStreams.endState("t")).as("once").isFalse();
     }
@@ -53,8 +53,8 @@ class IncomingStreamsTest {
     @Test
     void streamWithoutFurtherRequestEndsWithoutRepeat() {
         IncomingStreams incomingStreams = new IncomingStreams();
-        incomingStreams.beginState("t", all("t"));
-        incomingStreams.beginState("u", all("u"));
+        incomingStreams.beginState("t", all("t"), 0);
+        incomingStreams.beginState("u", all("u"), 0);
         assertThat(incomingStreams.endState("t")).isFalse();
         assertThat(incomingStreams.hasStateStream("t")).isFalse();
         assertThat(incomingStreams.hasStateStream("u")).isTrue();
@@ -64,8 +64,8 @@ class IncomingStreamsTest {
     void onlyTheActiveStreamIsWantedUntilItEnds() {
         IncomingStreams incomingStreams = new IncomingStreams();
         assertThat(incomingStreams.isWanted(all("t"))).isFalse();
-        incomingStreams.beginState("t", all("t"));
-        incomingStreams.beginState("t", rest("t"));
+        incomingStreams.beginState("t", all("t"), 0);
+        incomingStreams.beginState("t", rest("t"), 0);
         assertThat(incomingStreams.isWanted(all("t"))).isTrue();
         assertThat(incomingStreams.isWanted(rest("t"))).isFalse();
         assertThat(incomingStreams.isWanted(all("u"))).isFalse();
@@ -76,7 +76,7 @@ class IncomingStreamsTest {
     @Test
     void stateDifferenceIsDiscardedWhenItsStreamEnds() {
         IncomingStreams incomingStreams = new IncomingStreams();
-        incomingStreams.beginState("t", all("t"));
+        incomingStreams.beginState("t", all("t"), 0);
         StateDifference stateDifference = new StateDifference(replica());
         incomingStreams.trackDifference("t", stateDifference);
         assertThat(incomingStreams.difference("t")).isSameAs(stateDifference);

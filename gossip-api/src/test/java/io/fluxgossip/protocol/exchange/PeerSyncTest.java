@@ -49,7 +49,14 @@ class PeerSyncTest {
     private final ConnectionPool links = new ConnectionPool(context, peers, nodes, this::create);
     private final Membership membership = new Membership(
             context, peers, nodes, new PeerSelection(context, peers, nodes, links), new Outbox(context, links));
-    private final PeerSyncs syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips);
+    private final PeerSyncs syncs = new PeerSyncs(
+            context,
+            peers,
+            topics,
+            links,
+            membership,
+            roundTrips,
+            new Sources(context, nodes, new Outbox(context, links), roundTrips));
     private final PeerSync sync = syncs.with(PEER);
 
     private Conversation create(PeerLink link) {

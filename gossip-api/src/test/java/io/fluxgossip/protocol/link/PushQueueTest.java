@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
@@ -215,23 +216,23 @@ class PushQueueTest {
     @Test
     void originsAreAnnouncedTogetherByTopicOnceEach() {
         PushQueue queue = new PushQueue();
-        queue.announce("u", A);
-        queue.announce("t", B);
-        queue.announce("t", A);
-        queue.announce("t", B);
-        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("u", Set.of(A)));
-        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("t", Set.of(A, B)));
+        queue.announce("u", A, Purpose.REPORT);
+        queue.announce("t", B, Purpose.REPORT);
+        queue.announce("t", A, Purpose.REPORT);
+        queue.announce("t", B, Purpose.REPORT);
+        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("u", Purpose.REPORT, Set.of(A)));
+        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("t", Purpose.REPORT, Set.of(A, B)));
         assertThat(queue.pollAnnouncement()).isNull();
     }
 
     @Test
     void aTopicThatIsAnnouncedAllTheTimeDoesNotKeepOthersWaiting() {
         PushQueue queue = new PushQueue();
-        queue.announce("busy", A);
-        queue.announce("quiet", A);
-        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("busy", Set.of(A)));
-        queue.announce("busy", A);
-        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("quiet", Set.of(A)));
+        queue.announce("busy", A, Purpose.REPORT);
+        queue.announce("quiet", A, Purpose.REPORT);
+        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("busy", Purpose.REPORT, Set.of(A)));
+        queue.announce("busy", A, Purpose.REPORT);
+        assertThat(queue.pollAnnouncement()).isEqualTo(new PushQueue.Announcement("quiet", Purpose.REPORT, Set.of(A)));
     }
 
     @Test
@@ -241,7 +242,7 @@ class PushQueueTest {
         assertThat(queue.isEmpty()).isFalse();
         assertThat(queue.pollPrune()).isEqualTo("t");
         assertThat(queue.isEmpty()).isTrue();
-        queue.announce("t", A);
+        queue.announce("t", A, Purpose.REPORT);
         assertThat(queue.isEmpty()).isFalse();
         queue.pollAnnouncement();
         queue.addUrgent(new Message.PingReq(A));

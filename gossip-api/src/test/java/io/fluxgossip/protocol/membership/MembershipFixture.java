@@ -209,4 +209,7 @@ final class MembershipFixture implements MemberMessenger {
     public void redial(NodeId peer) {
         // The tests report the result of each dial themselves.
     }
+
+    @Override
+    public void renewIfSilent(NodeId peer, long sinceMillis) {}
 }

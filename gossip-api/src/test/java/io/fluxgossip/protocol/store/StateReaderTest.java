@@ -8,6 +8,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.ByteAllowance;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
@@ -49,7 +50,7 @@ class StateReaderTest {
     }
 
     private StateReader reader(Digest beyond, int pieceBytes) {
-        return new StateReader("t", here, beyond, pieceBytes, NO_LIMIT, now -> now);
+        return new StateReader("t", here, beyond, null, settings(pieceBytes));
     }
 
     private void applyAtPeer(Delta delta) {
@@ -66,8 +67,7 @@ class StateReaderTest {
             for (int i = random.nextInt(100); i > 0; i--) {
                 write(from, random, ++timestamp);
             }
-            StateReader reader =
-                    new StateReader("t", from, Digest.EMPTY, random.nextInt(1, 2_000), NO_LIMIT, now -> now);
+            StateReader reader = new StateReader("t", from, Digest.EMPTY, null, settings(random.nextInt(1, 2_000)));
             State piece;
             do {
                 piece = reader.next(0);
@@ -127,7 +127,11 @@ class StateReaderTest {
 
     @Test
     void unopenedTopicYieldsOneEmptyLastPiece() {
-        State nothing = new StateReader("t", null, Digest.EMPTY, 1, NO_LIMIT, now -> now).next(0);
+        State nothing = new StateReader("t", null, Digest.EMPTY, null, settings(1)).next(0);
         assertThat(nothing).isEqualTo(new State("t", Delta.EMPTY, Delta.EMPTY, true));
+    }
+
+    private static StateReader.Settings settings(int pieceBytes) {
+        return new StateReader.Settings(pieceBytes, NO_LIMIT, now -> now, new ByteAllowance(1 << 20), passes -> true);
     }
 }

@@ -53,7 +53,9 @@ enum Feature {
     /** Topics that few members open, close and switch. */
     ROOMS(35),
     /** 18 members or more with {@code maxLinks} 8, the smallest cluster that follows the rules of large ones. */
-    LARGE_CLUSTER(5);
+    LARGE_CLUSTER(3),
+    /** Lines of limited bandwidth, bursts that fill them, and sources that stall or crash in a transfer. */
+    THIN_LINES(30);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

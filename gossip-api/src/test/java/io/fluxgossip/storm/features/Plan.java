@@ -131,6 +131,9 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
                 default -> random.nextInt(60);
             };
             steps.add(new Step(action, node, target, amount));
+            if (action == Action.BURST) {
+                disturbTransfer(member);
+            }
             if (isWrite(action) && plan.has(Feature.ACKS) && random.nextInt(3) == 0) {
                 add(Action.CONFIRM, member);
             }
@@ -157,6 +160,16 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
                 add(Action.START, node);
                 write(1);
                 waitUpTo(5_000);
+            }
+        }
+
+        private void disturbTransfer(int source) {
+            write(random.nextInt(8));
+            waitUpTo(2_000);
+            List<Action> faults = List.of(Action.PAUSE, Action.CRASH, Action.LIMIT_LINE);
+            int drawn = random.nextInt(2 * faults.size());
+            if (drawn < faults.size() && plan.features.containsAll(faults.get(drawn).needs)) {
+                add(faults.get(drawn), source);
             }
         }
 

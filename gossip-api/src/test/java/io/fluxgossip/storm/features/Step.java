@@ -54,7 +54,9 @@ record Step(Action action, int node, int target, int amount) {
         OPEN_ROOM(10, Feature.ROOMS),
         WRITE_ROOM(10, Feature.ROOMS),
         CLOSE_ROOM(4, Feature.ROOMS),
-        SWITCH_ROOM(2, Feature.ROOMS);
+        SWITCH_ROOM(2, Feature.ROOMS),
+        LIMIT_LINE(5, Feature.THIN_LINES),
+        BURST(6, Feature.THIN_LINES);
 
         final int weight;
 

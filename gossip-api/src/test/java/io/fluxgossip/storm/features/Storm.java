@@ -100,6 +100,9 @@ final class Storm {
         if (world.plan.has(Feature.ROOMS) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new RoomChecker(world));
         }
+        if (world.plan.has(Feature.THIN_LINES) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new BurstChecker(world));
+        }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));
         }

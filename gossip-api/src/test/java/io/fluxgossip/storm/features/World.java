@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -55,8 +56,11 @@ final class World implements AutoCloseable {
     /** The first violation of each kind. */
     final Map<String, Storm.Violation> violations = new LinkedHashMap<>();
 
-    /** The last time at which a cut, loss or a pause was in effect. */
+    /** The last time at which a cut, loss, a pause or a thin line was in effect. */
     long disturbedAt = NEVER;
+
+    /** The last time at which members were kept apart by more than a thin line. */
+    long brokenAt = NEVER;
 
     /** The last time at which no member was up. */
     long extinctAt = NEVER;
@@ -82,6 +86,7 @@ final class World implements AutoCloseable {
     private final Set<Integer> withAllTopics = new HashSet<>();
     private final Map<List<Integer>, Long> cutSince = new HashMap<>();
     private final List<Absence> absences = new ArrayList<>();
+    private final Set<String> thinLines = new TreeSet<>();
     private boolean isLossy;
     private long cutAt = NEVER;
     private long splitAt = NEVER;
@@ -129,7 +134,9 @@ final class World implements AutoCloseable {
     }
 
     private boolean isDelaying() {
-        return !cutSince.isEmpty() || instances().stream().anyMatch(this::isPaused);
+        return !thinLines.isEmpty()
+                || !cutSince.isEmpty()
+                || instances().stream().anyMatch(this::isPaused);
     }
 
     boolean isPaused(Instance instance) {
@@ -253,6 +260,10 @@ final class World implements AutoCloseable {
                 instance.pausedUntil = now() + step.amount();
                 cluster.pause(instance.name, ofMillis(step.amount()));
             }
+            case LIMIT_LINE -> {
+                thinLines.add(instance.name);
+                cluster.bandwidth(instance.name, 40_000 + 4_000L * step.amount());
+            }
             case SET_CLOCK -> setClock(instance, step.amount());
             case SET_DISK -> setDisk(instance.number, step.amount() % 3 == 0, step.amount() % 3 == 1 ? 200 : 0);
             case OPEN_TOPICS -> {
@@ -294,6 +305,9 @@ final class World implements AutoCloseable {
         NodeSpec spec = defaults.storage(disk(number));
         if (plan.has(Feature.FEW_LINKS)) {
             spec = spec.maxLinks(1 + plan.choose("links", 3));
+        }
+        if (plan.has(Feature.THIN_LINES) && plan.choose("small messages", 3) == 0) {
+            spec = spec.deltaBytes(16 << 10);
         }
         if (plan.has(Feature.LARGE_CLUSTER) && Plan.LARGE_MEMBERS == 0) {
             spec = spec.maxLinks(8);
@@ -337,8 +351,9 @@ final class World implements AutoCloseable {
             return;
         }
         // The handover covers "every other member that is connected, not suspected and not leaving itself".
+        // Users cannot see which members are connected, except in a small cluster. RoomChecker covers large ones.
         List<Instance> others = members().stream()
-                .filter(other -> instance.hasListed(other, since - TICK))
+                .filter(other -> instance.hasListed(other, since - TICK) && !plan.has(Feature.LARGE_CLUSTER))
                 .toList();
         instance.node.leave(ofSeconds(15)).subscribe(null, notHandedOver -> {}, () -> {
             if (disturbedAt < since - SPREAD && !plan.has(Feature.FEW_LINKS) && !instance.hasCrashed) {
@@ -413,6 +428,8 @@ final class World implements AutoCloseable {
     }
 
     private void heal() {
+        thinLines.forEach(name -> cluster.bandwidth(name, Long.MAX_VALUE));
+        thinLines.clear();
         cutSince.clear();
         isLossy = false;
         cluster.loss(0).heal();
@@ -457,6 +474,8 @@ final class World implements AutoCloseable {
         List<Instance> members = members();
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
 
+        brokenAt = isDisturbed || !areAllListed(members) ? now : brokenAt;
+        isDisturbed |= !thinLines.isEmpty();
         cutAt = !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused) ? now : cutAt;
         splitAt = isSplit() ? now : splitAt;
         disturbedAt = isDisturbed ? now : disturbedAt;

@@ -24,6 +24,8 @@ final class HelloFormat {
 
     private static final int MAX_MESSAGE_BYTES = 5 << Tags.SHIFT | Tags.VARINT;
 
+    private static final int SEARCH = 6 << Tags.SHIFT | Tags.LENGTH;
+
     private HelloFormat() {}
 
     static void writeGreeting(Greeting greeting, FieldWriter out) {
@@ -39,7 +41,8 @@ final class HelloFormat {
                 .number(PROTOCOL, hello.protocol())
                 .nested(SPEAKER, hello.speaker(), MemberStateFormat::write)
                 .bytes(OPENING, opening)
-                .number(MAX_MESSAGE_BYTES, hello.maxMessageBytes());
+                .number(MAX_MESSAGE_BYTES, hello.maxMessageBytes())
+                .bytes(SEARCH, hello.search());
     }
 
     static Greeting readGreeting(FieldReader in) {
@@ -56,6 +59,7 @@ final class HelloFormat {
         MemberState speaker = null;
         Bytes opening = Bytes.EMPTY;
         int maxMessageBytes = 0;
+        Bytes search = Bytes.EMPTY;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case CLUSTER -> cluster = in.text("name of the cluster", Hello.MAX_CLUSTER_BYTES);
@@ -63,10 +67,11 @@ final class HelloFormat {
                 case SPEAKER -> speaker = in.nested(MemberStateFormat::read);
                 case OPENING -> opening = in.bytes();
                 case MAX_MESSAGE_BYTES -> maxMessageBytes = in.intNumber("largest message");
+                case SEARCH -> search = in.bytes();
                 default -> in.skip(tag);
             }
         }
         MemberState sender = in.required("node that speaks", speaker);
-        return factory.apply(new Hello(cluster, protocol, sender, maxMessageBytes), opening);
+        return factory.apply(new Hello(cluster, protocol, sender, maxMessageBytes, search), opening);
     }
 }

@@ -133,4 +133,13 @@ class DocsTest {
             throw new UncheckedIOException(unreadable);
         }
     }
+
+    @Test
+    void recipeForZonesIsTheCodeThatRuns() throws IOException {
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/modes.md"))))
+                .map(DocsTest::withoutSpacing)
+                .containsAll(docsRegions("ZonesRecipeTest")
+                        .map(DocsTest::withoutSpacing)
+                        .toList());
+    }
 }

@@ -86,11 +86,14 @@ enum Kind {
                                                 any.number())),
                                         any.flag()
                                                 ? null
-                                                : any.list(() ->
-                                                        new TopicList.Failure(any.memberState(), any.number())))));
+                                                : any.list(
+                                                        () -> new TopicList.Failure(any.memberState(), any.number()))),
+                        any.list(any::topic)));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
-            case ANNOUNCE -> new Tell(new Announce(any.topic(), any.digest(), any.hops()));
+            case ANNOUNCE ->
+                new Tell(new Announce(
+                        any.topic(), any.digest(), any.hops(), Announce.Purpose.values()[any.index() % 3]));
             case PRUNE -> new Tell(new Prune(any.topic(), any.flag()));
             case PING_REQ -> new Tell(new PingReq(any.origin()));
             case INDIRECT_ACK -> new Tell(new IndirectAck(any.origin()));

@@ -179,7 +179,8 @@ final class RandomValues {
     Hello hello() {
         int protocol = random.nextInt(4) == 0 ? Integer.MAX_VALUE : 1 + random.nextInt(300);
         NodeId speaker = origin();
-        return new Hello(text(0, 255), protocol, memberState(speaker, speaker), smallNumber());
+        return new Hello(
+                text(0, 255), protocol, memberState(speaker, speaker), smallNumber(), flag() ? Bytes.EMPTY : hash());
     }
 
     PiggybackedUpdates memberUpdates() {

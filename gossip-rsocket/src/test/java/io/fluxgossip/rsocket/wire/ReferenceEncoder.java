@@ -93,7 +93,8 @@ final class ReferenceEncoder {
                     .addAllResponses(responses)
                     .setDiffers(answer.differs())
                     .addAllParts(answer.parts())
-                    .setClockMillis(answer.clockMillis());
+                    .setClockMillis(answer.clockMillis())
+                    .addAllNotOpen(answer.notOpen());
             if (answer.topics() != null) {
                 Proto.TopicList.Builder list = made.getTopicsBuilder();
                 answer.topics()
@@ -178,7 +179,13 @@ final class ReferenceEncoder {
             return out.setAnnounce(Proto.Announce.newBuilder()
                     .setTopic(announce.topic())
                     .addAllHeld(watermarks(announce.held()))
-                    .setHops(announce.hops()));
+                    .setHops(announce.hops())
+                    .setPurpose(
+                            switch (announce.purpose()) {
+                                case REPORT -> 0;
+                                case OFFER -> 1;
+                                case QUERY -> 2;
+                            }));
         }
 
         @Override
@@ -524,6 +531,7 @@ final class ReferenceEncoder {
                 .setSpeaker(memberState(hello.speaker()))
                 .setOpening(ByteString.copyFrom(opening.toArray()))
                 .setMaxMessageBytes(hello.maxMessageBytes())
+                .setSearch(ByteString.copyFrom(hello.search().toArray()))
                 .build();
     }
 

@@ -1,0 +1,88 @@
+package io.fluxgossip.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Member;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Detection;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that gets the address of a crashed member merges its cluster with that one only if they belong together. */
+class ReusedAddressTest {
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(
+            2,
+            1,
+            node -> node.seeds(Seeds.fixed(new Address("n1", 1)))
+                    .detection(Detection.probing().withForgetAfter(Duration.ofMinutes(3))));
+    private final GossipNode production = cluster.node("n1");
+    private final Address reused = cluster.node("n2").address();
+    private final GossipNode staging = cluster.add("staging-1", node -> node.seeds(Seeds.none()));
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** Returns the members of production, two minutes after a node with this name has started at the address. */
+    private List<String> membersAfterReuse(int secondsLater, String name, Seeds seeds) {
+        cluster.advance(Duration.ofSeconds(5));
+        cluster.crash("n2");
+        cluster.advance(Duration.ofSeconds(secondsLater));
+        assertThat(cluster.restart("n2", node -> node.name(name).seeds(seeds)).address())
+                .isEqualTo(reused);
+        cluster.advance(Duration.ofMinutes(2));
+        return production.currentMembers().stream().map(Member::name).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 30, 300})
+    void strangerFromAnotherClusterStaysApart(int secondsLater) {
+        assertThat(membersAfterReuse(secondsLater, "staging-2", Seeds.fixed(staging.address())))
+                .isEmpty();
+        assertThat(staging.currentMembers()).extracting(Member::name).containsExactly("staging-2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 300})
+    void knownNameMerges(int secondsLater) {
+        assertThat(membersAfterReuse(secondsLater, "n2", Seeds.fixed(staging.address())))
+                .containsExactly("n2", "staging-1");
+    }
+
+    @Test
+    void loneNodeWithoutSeedsIsFound() {
+        assertThat(membersAfterReuse(30, "new", Seeds.none())).containsExactly("new");
+    }
+
+    @Test
+    void loneNodeThatIsItsOwnSeedIsFound() {
+        assertThat(membersAfterReuse(30, "new", Seeds.fixed(reused))).containsExactly("new");
+    }
+
+    @Test
+    void seedMerges() {
+        cluster.add("n3", node -> node.seeds(Seeds.fixed(reused)));
+
+        assertThat(membersAfterReuse(30, "staging-2", Seeds.fixed(staging.address())))
+                .contains("staging-1", "staging-2");
+    }
+
+    @Test
+    void nodeThatSharesAMemberMerges() {
+        Address shared = cluster.add("n3", node -> node.seeds(Seeds.fixed(production.address())))
+                .address();
+        cluster.advance(Duration.ofSeconds(5));
+        cluster.cut(List.of("n1"), List.of("n3"));
+
+        assertThat(membersAfterReuse(60, "new", Seeds.fixed(shared))).contains("new");
+    }
+}

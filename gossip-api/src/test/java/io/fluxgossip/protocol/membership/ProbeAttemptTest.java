@@ -1,0 +1,35 @@
+package io.fluxgossip.protocol.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Who is asked in each attempt of a probe. */
+class ProbeAttemptTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            EARLY            | DIRECT      | FULL     | 1 | [PING]
+            EARLY            | DIRECT      | FULL     | 2 | [PING, HELPERS]
+            BEFORE_SUSPICION | DIRECT      | FULL     | 4 | [PING, HELPERS, WITNESS]
+            BEFORE_SUSPICION | UNDIALLABLE | FULL     | 1 | [REDIAL, HELPERS, DIAL_HELPER, WITNESS]
+            SUSPECTED        | DIRECT      | FULL     | 1 | [PING]
+            SUSPECTED        | DIRECT      | FULL     | 2 | [PING, RENEW, HELPERS, WITNESS]
+            SUSPECTED        | REFUSED     | FULL     | 2 | [REDIAL, HELPERS, DIAL_HELPER, MANY_HELPERS, WITNESS]
+            LAST             | DIRECT      | FULL     | 9 | [PING, HELPERS, WITNESS, NEIGHBOURS]
+            SUSPECTED        | DIRECT      | SPARING  | 1 | [PING]
+            SUSPECTED        | DIRECT      | SPARING  | 2 | [RENEW, HELPERS]
+            SUSPECTED        | DIRECT      | SPARING  | 3 | []
+            SUSPECTED        | UNDIALLABLE | SPARING  | 7 | []
+            SUSPECTED        | UNDIALLABLE | SPARING  | 8 | [REDIAL]
+            LAST             | DIRECT      | SPARING  | 9 | [PING, HELPERS, NEIGHBOURS]
+            SUSPECTED        | DIRECT      | ISOLATED | 2 | [RENEW]
+            SUSPECTED        | DIRECT      | ISOLATED | 8 | [PING]
+            LAST             | UNDIALLABLE | ISOLATED | 9 | [REDIAL]
+            """)
+    void planFollowsFromStageRouteAndPace(
+            ProbeAttempt.Stage stage, ProbeAttempt.Route route, ProbeAttempt.Pace pace, int number, String plan) {
+        assertThat(new ProbeAttempt(stage, route, pace, number).plan()).hasToString(plan);
+    }
+}
