@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -23,7 +24,7 @@ class FrameCutterTest {
 
     FrameCutterTest() {
         channel.config().setAllocator(allocator);
-        channel.pipeline().addLast(FrameCutter.of(channel, () -> FrameFilter.MAX_FRAME_BYTES));
+        channel.pipeline().addLast(FrameCutter.of(channel, () -> FrameFilter.MAX_FRAME_BYTES, () -> {}));
     }
 
     private static byte[] content(Random random, int maxBytes) {
@@ -85,4 +86,16 @@ class FrameCutterTest {
         assertThat(maxBytes).isBetween((long) size, 4L * size);
         assertThat(cut()).hasSize(1);
     }
+
+    @Test void onlyBytesThatEndWithinAFrameAreReportedAsAPart() {
+AtomicInteger parts = new AtomicInteger();
+EmbeddedChannel socket = new EmbeddedChannel();
+socket.pipeline().addLast(FrameCutter.of(socket, () -> 100, parts::incrementAndGet));
+
+socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {0, 0, 2, 7}));
+socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {7}));
+
+assertThat(parts).hasValue(1);
+assertThat(socket.finishAndReleaseAll()).isTrue();
+}
 }
