@@ -9,21 +9,26 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.node.journal.StoredTopics;
+import io.fluxgossip.node.journal.WatchedJournal;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Connects the durable topics of a node with its journal. It supplies the stored content of a topic that is
@@ -32,13 +37,15 @@ import reactor.core.publisher.Mono;
  */
 final class DurableTopics {
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     private final Loop loop;
     private final GossipCore core;
     private final HealthMonitor healthMonitor;
     private final Meters meters;
 
     /** Null if the node has no storage. */
-    private final Storage.@Nullable Journal journal;
+    private final @Nullable WatchedJournal journal;
 
     /** The topics that are in the journal and not open; null if the node has no storage. */
     private final @Nullable StoredTopics storedTopics;
@@ -54,13 +61,19 @@ final class DurableTopics {
      */
     private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
 
+    /**
+     * The topics that were stored longer than their {@code tombstoneTtl} ago, with that age, until the node has joined.
+     */
+    private final Map<String, Duration> outdated = new TreeMap<>();
+
     DurableTopics(Loop loop, GossipCore core, HealthMonitor healthMonitor, Meters meters, OpenedJournal contents) {
         this.loop = loop;
         this.core = core;
         this.healthMonitor = healthMonitor;
         this.meters = meters;
-        this.journal = contents.journal();
-        this.storedTopics = journal == null ? null : new StoredTopics(loop, journal, contents.contentByTopic());
+        Storage.Journal opened = contents.journal();
+        this.journal = opened == null ? null : new WatchedJournal(opened, loop);
+        this.storedTopics = journal == null ? null : new StoredTopics(loop, journal, contents);
     }
 
     /**
@@ -183,17 +196,37 @@ final class DurableTopics {
                     loop,
                     core,
                     Objects.requireNonNull(journal),
-                    config.name(),
-                    fsync,
+                    config,
+                    () -> writers.size() + Objects.requireNonNull(storedTopics).count(),
                     isStored -> reportHealth(config.name(), isStored));
             if (previousWriter != null) {
-                writer.startAfter(previousWriter);
+                writer.startAfter(previousWriter, content);
             } else if (content != null) {
-                writer.continueRestoredGeneration(content.generation(), content.bytes());
+                writer.continueRestoredGeneration(content);
+                checkAge(config, content);
             }
             writers.put(config.name(), writer);
             meters.register(config.name(), writer);
         }
+    }
+
+    private void checkAge(TopicConfig config, JournalContent content) {
+        Duration age = Duration.ofSeconds((loop.clockMillis() - content.writtenMillis()) / 1_000);
+        if (content.replica().size() > 0 && age.compareTo(config.tombstoneTtl()) > 0) {
+            outdated.put(config.name(), age);
+        }
+    }
+
+    /** Warns of old stored topics, unless this node has begun its cluster, in which they are the last copy. */
+    void warnOfOutdated(boolean hasFoundCluster) {
+        assert loop.isWithin();
+        if (hasFoundCluster && !outdated.isEmpty()) {
+            LOG.warn(
+                    "{} has joined a running cluster with topics that it stored longer than tombstoneTtl ago: {}. Values that were deleted since may return on all members. Remove such a volume before the node starts, unless it is the last copy",
+                    loop.id().name(),
+                    outdated);
+        }
+        outdated.clear();
     }
 
     /**
@@ -258,7 +291,8 @@ final class DurableTopics {
                 Mono.create(sink -> loop.run(() -> sink.success(finishAll())));
         Flux<Void> written =
                 finishedWriters.flatMapMany(Flux::fromIterable).concatMapDelayError(JournalWriter.FinalState::stored);
-        return Flux.concatDelayError(written, journal.close()).then();
+        return journal.unlessHung(
+                Flux.concatDelayError(written, journal.close()).then());
     }
 
     private List<JournalWriter.FinalState> finishAll() {

@@ -167,6 +167,9 @@ public final class Engine implements Transport.Host {
 
         healthMonitor.check(loop.now(), core.localHealth(), clockWatch.isWrong(), core.namesake());
         durableTopics.flushAll();
+        if (joining.hasJoined()) {
+            durableTopics.warnOfOutdated(joining.hasFoundCluster());
+        }
     }
 
     @Override

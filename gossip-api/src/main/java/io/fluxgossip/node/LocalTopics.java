@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -209,7 +210,12 @@ public final class LocalTopics {
     private <K, V> LocalTopic<K, V> create(TopicSpec<K, V> spec) {
         JournalContent content = durableTopics.contentOf(spec.config());
         ReadyGate gate = new ReadyGate(loop, core, spec.name(), health::current);
-        return factory.create(spec, content, gate, durableTopics.journalBarrier(spec.config()), leave(spec.name()));
+        return factory.create(
+                spec,
+                content,
+                gate,
+                durableTopics.journalBarrier(spec.config()),
+                whenLoaded(content).then(leave(spec.name())));
     }
 
     /**
@@ -264,6 +270,10 @@ public final class LocalTopics {
         if (content != null && !content.isLoaded()) {
             loop.awaitIfMayBlock(content.whenLoaded(), Long.MAX_VALUE);
         }
+    }
+
+    private static Mono<Void> whenLoaded(@Nullable JournalContent content) {
+        return content == null ? Mono.empty() : content.whenLoaded();
     }
 
     /**

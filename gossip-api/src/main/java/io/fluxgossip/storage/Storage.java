@@ -28,7 +28,7 @@ public interface Storage {
 
         /**
          * The records of one topic, in the same order. Asked for when a topic is opened long after the node has
-         * started, also between other calls. By default all records are read again.
+         * started, or did not fit into the heap then, also between other calls. By default all records are read again.
          */
         default Flux<Entry> records(String topic) {
             return records().filter(entry -> entry.record().topic().equals(topic));
@@ -37,7 +37,8 @@ public interface Storage {
         /**
          * Appends a record, as a whole or not at all. The last one of a batch ({@link Message.State#last}) outlives the
          * process when this completes, with all before it; one that is forced outlives the machine. After a failure the
-         * next call may succeed.
+         * next call may succeed, and the storage may delete those generations of the topic in which no batch has ended,
+         * except the oldest.
          *
          * @return the bytes that it takes
          */

@@ -1,15 +1,17 @@
 package io.fluxgossip.mvstore;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import org.h2.mvstore.MVStore;
+import org.slf4j.LoggerFactory;
 
 /**
- * A compact copy of a journal's file, which replaces that file when the journal is closed. MVStore's own copying leaves
+ * A compact copy of a journal's file, which replaces that file when most of it is unused. MVStore's own copying leaves
  * a thread and its file behind if the disk is full, and does not keep the permissions.
  */
 final class CompactCopy implements AutoCloseable {
@@ -72,6 +74,7 @@ final class CompactCopy implements AutoCloseable {
 
     void replaceOriginal() throws IOException {
         Files.move(copy, original, StandardCopyOption.ATOMIC_MOVE);
+        forceDirectoryOf(original);
     }
 
     /** Deletes the copy, unless it has replaced the original. */
@@ -79,5 +82,15 @@ final class CompactCopy implements AutoCloseable {
     public void close() throws IOException {
         store.closeImmediately();
         Files.deleteIfExists(copy);
+    }
+
+    /** Makes the name of a new file survive a power failure, on the systems that allow that. */
+    static void forceDirectoryOf(Path file) {
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
+        } catch (IOException unsupported) {
+            LoggerFactory.getLogger(JournalFile.class)
+                    .debug("the directory of {} cannot be forced: {}", file, unsupported.toString());
+        }
     }
 }

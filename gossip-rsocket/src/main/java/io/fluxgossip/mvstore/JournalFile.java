@@ -7,89 +7,92 @@ import io.fluxgossip.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.h2.mvstore.Cursor;
 import org.h2.mvstore.FileStore;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
-import org.h2.mvstore.MVStoreTool;
-import org.h2.mvstore.type.ByteArrayDataType;
-import org.h2.mvstore.type.LongDataType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal of one node in an MVStore file. The file has a map of records for each generation of each topic, and a
- * map that names the node that owns it. A new <i>generation</i> starts with the whole state of a topic, so that older
- * ones can then be deleted. All methods block, and must be called by one thread at a time.
+ * The journal of one node in an MVStore file. The file has a map of records for each {@link Generation} of each topic,
+ * and a map that names the node that owns it. All methods block, and must be called by one thread at a time.
+ *
+ * <p>Invariant: the last commit that was forced to the disk stays whole, whatever happens to later writes. So MVStore
+ * may release the space of replaced pages only while all commits are forced. {@link Recovery} finds that commit or a
+ * later one.
  */
 final class JournalFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
 
-    private static final String RECORDS = "records/";
+    /** Size of records from which they are committed, and from which commits are forced. */
+    static final int COMMIT_BYTES = 500 << 10;
 
-    /** The cache can be small, since records are read only once, in their order. */
-    private static final int CACHE_MEGABYTES = 1;
+    /** Space that large batches leave on the disk, since deleting records takes a commit too. */
+    private static final long RESERVE_BYTES = 256 << 10;
 
-    /**
-     * Key under which the number of records is stored in a compact copy of the file. A damaged copy may seem
-     * intact, and only this number shows that records are missing.
-     */
-    private static final String COPIED = "copied";
+    /** A chunk is released only when all its pages are replaced. Below this use, the remaining pages are moved. */
+    private static final int MIN_CHUNK_PERCENT = 95;
 
-    /** Time limit for compacting the file while the node runs. */
+    /** Unused space within chunks that is always tolerated. */
+    private static final long CHUNK_SLACK_BYTES = 512 << 10;
+
+    /** Number of commits between two checks of that space. */
+    private static final int COMMITS_PER_CHECK = 16;
+
+    /** While the node runs, the file is shrunk when it exceeds this multiple of its content, plus the slack. */
+    private static final int MAX_SIZE_RATIO = 3;
+
+    private static final long FILE_SLACK_BYTES = 3 << 20;
+
+    /** Time limit for shrinking a file in place while the node runs. */
     private static final int COMPACTION_MILLIS = 100;
 
-    /** Time limit for compacting the file in place when it is closed. */
+    /** Time limit for shrinking a file in place when it is closed. */
     private static final int CLOSE_COMPACTION_MILLIS = 500;
 
-    /** While the node runs, the file is compacted when less than this percentage of it is in use. */
-    private static final int MIN_USED_PERCENT = 33;
-
-    /** Size up to which a file is not compacted while the node runs. */
-    private static final long MIN_COMPACTED_BYTES = 16 << 20;
-
-    /** On closing, the file is compacted by copying if less than this percentage of it is in use. */
+    /** On closing, the file is shrunk if less than this percentage of it is in use. */
     private static final int CLOSE_MIN_USED_PERCENT = 66;
 
-    /** The file is copied on closing only if the data in use is smaller than this. */
+    /** A file is shrunk by copying only if its content is smaller than this. */
     private static final long MAX_COPIED_BYTES = 64 << 20;
 
     /**
-     * Time after which a write that was not forced is assumed to be on the disk. Until then, the space of the data that
-     * it replaces is not reused.
+     * MVStore writes the last page of a map again when a record is appended. A larger record than this is therefore
+     * followed by a <i>spacer</i>, an empty record that takes that page.
      */
-    private static final int UNFORCED_MILLIS = 45_000;
+    private static final int LARGE_RECORD_BYTES = 8 << 10;
+
+    private record Appended(Generation generation, long number, byte[] bytes) {}
 
     private final Path path;
+    private final Owner owner;
     private MVStore store;
 
-    /** Whether all committed changes are on the disk, so that the space of obsolete data can be reused at once. */
-    private boolean isForced;
+    /** The records that wait for a commit. They are added again if a call for another topic fails. */
+    private final List<Appended> uncommitted = new ArrayList<>();
 
-    private JournalFile(Path path, MVStore store) {
+    /** The topics whose batches a failure has interrupted, until their space is freed. */
+    private final Set<String> interrupted = new TreeSet<>();
+
+    private int unforcedCommits;
+    private long unforcedBytes;
+    private int commitsSinceCheck;
+
+    private JournalFile(Path path, Owner owner, MVStore store) {
         this.path = path;
+        this.owner = owner;
         this.store = store;
-    }
-
-    /** One generation of a topic. */
-    private record Generation(String topic, long number) {
-        static Generation of(String map) {
-            String[] parts = map.substring(RECORDS.length()).split("/", 2);
-            return new Generation(parts[1], Long.parseLong(parts[0]));
-        }
-
-        String map() {
-            return RECORDS + number + "/" + topic;
-        }
     }
 
     /** See {@link Storage#open}. */
@@ -102,46 +105,14 @@ final class JournalFile implements AutoCloseable {
         if (Files.isRegularFile(path) && path.toFile().length() == 0) {
             LOG.warn("the journal {} is empty: its first start was interrupted, or its content is lost", path);
         }
-        try {
-            return openVerified(path, cluster, node);
-        } catch (RuntimeException | AssertionError failure) { // MVStore asserts what it reads
-            Damage.check(failure, path);
-        }
-        try {
-            return openVerified(path, cluster, node);
-        } catch (RuntimeException | AssertionError damaged) {
-            Damage.check(damaged, path);
-            return setAside(path, cluster, node, damaged);
-        }
-    }
-
-    /** Opens and verifies the file. Throws if anything is wrong with it, and then leaves it unchanged. */
-    private static JournalFile openVerified(Path path, String cluster, String node) {
-        @Nullable MVStore store = null;
-        try {
-            if (path.toFile().length() > 0) {
-                store = openForReading(path);
-                Truncation.check(store);
-                abandon(store);
-            }
-            store = openStore(path);
-            Owner.of(cluster, node).claim(store, path);
-            checkRecords(store);
-            Owner.map(store).remove(COPIED);
-            deleteUnfinishedCopy(path);
-            return new JournalFile(path, store);
-        } catch (Throwable failure) {
-            abandon(store);
-            throw failure;
-        }
-    }
-
-    private static void deleteUnfinishedCopy(Path path) {
+        Owner owner = Owner.of(cluster, node);
+        JournalFile journal = new JournalFile(path, owner, new Recovery(path, owner).open());
         try {
             CompactCopy.deleteUnfinished(path);
         } catch (IOException undeleted) {
             LOG.warn("an unfinished copy of the journal {} cannot be deleted: {}", path, undeleted.toString());
         }
+        return journal;
     }
 
     /** Opens and verifies the file for reading only. It is never changed, even if it is damaged. */
@@ -154,14 +125,16 @@ final class JournalFile implements AutoCloseable {
         }
         @Nullable MVStore store = null;
         try {
-            store = openForReading(path);
-            Truncation.check(store);
-            JournalFile journal = new JournalFile(path, store);
-            journal.owner();
-            checkRecords(store);
-            return journal;
+            store = Recovery.openNewest(path);
+            Verification.checkLength(path);
+            Recovery.checkEnd(Recovery.headerVersion(store), store.getCurrentVersion(), Recovery.wasClosed(store));
+            Owner owner = Owner.read(store);
+            Verification.checkContent(store);
+            return new JournalFile(path, owner, store);
         } catch (RuntimeException | AssertionError damaged) {
-            abandon(store);
+            if (store != null) {
+                store.closeImmediately();
+            }
             Damage.check(damaged, path);
             throw new StorageException(
                     "the journal " + path + " is damaged: " + damaged.getMessage()
@@ -172,250 +145,255 @@ final class JournalFile implements AutoCloseable {
 
     /** Returns the cluster and the node that the file belongs to. */
     Owner owner() {
-        return Owner.read(store);
+        return owner;
     }
 
-    /** Closes a store without writing anything. */
-    private static void abandon(@Nullable MVStore store) {
-        if (store != null) {
-            store.closeImmediately();
-        }
-    }
-
-    private static MVStore openForReading(Path path) {
-        return new MVStore.Builder().fileName(path.toString()).readOnly().open();
-    }
-
-    private static MVStore openStore(Path path) {
-        if (!Files.exists(path)) {
-            MVStoreTool.compactCleanUp(path.toString()); // an interrupted compaction may have left only the copy
-        }
-        return new MVStore.Builder()
-                .fileName(path.toString())
-                .cacheSize(CACHE_MEGABYTES)
-                .autoCommitDisabled()
-                .open();
-    }
-
-    private static List<Generation> generations(MVStore store) {
-        return store.getMapNames().stream()
-                .filter(name -> name.startsWith(RECORDS))
-                .map(Generation::of)
-                .sorted(Comparator.comparing(Generation::topic).thenComparingLong(Generation::number))
-                .toList();
-    }
-
-    private static MVMap<Long, byte[]> records(MVStore store, Generation generation) {
-        return store.openMap(
-                generation.map(),
-                new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(ByteArrayDataType.INSTANCE));
-    }
-
-    private static void checkRecords(MVStore store) {
-        String copied = Owner.map(store).get(COPIED);
-        if (copied != null && Long.parseLong(copied) != count(store)) {
-            throw new IllegalStateException("it should have " + copied + " records, and has " + count(store));
-        }
-        for (Generation generation : generations(store)) {
-            Cursor<Long, byte[]> all = records(store, generation).cursor(null);
-            while (all.hasNext()) {
-                long number = all.next();
-                if (!RecordFormat.isWhole(all.getValue())) {
-                    throw new IllegalStateException(
-                            "record " + number + " of topic '" + generation.topic() + "' has a wrong checksum");
-                }
-            }
-        }
-    }
-
-    private static long count(MVStore store) {
-        return generations(store).stream()
-                .mapToLong(generation -> records(store, generation).sizeAsLong())
-                .sum();
-    }
-
-    /** Renames a damaged file, which is kept for analysis, and copies its readable records to a new one. */
-    private static JournalFile setAside(Path path, String cluster, String node, Throwable damage) {
-        Path aside = path.resolveSibling(
-                path.getFileName() + ".damaged-" + Instant.now().toEpochMilli());
-        try {
-            Files.move(path, aside);
-        } catch (IOException unmoved) {
-            throw new StorageException("the damaged journal " + path + " cannot be renamed: " + unmoved, unmoved);
-        }
-        JournalFile replacement = new JournalFile(path, openStore(path));
-        Owner.of(cluster, node).claim(replacement.store, path);
-        int saved = replacement.copyIntactRecords(aside);
-        LOG.error(
-                "the journal {} is damaged, and was moved to {}: {}. {} batches of writes could be read, and the node"
-                        + " requests the rest from other members",
-                path,
-                aside,
-                damage.toString(),
-                saved);
-        return replacement;
-    }
-
-    /**
-     * Copies the records of each generation up to its first damaged one, which yields an older state of the topic.
-     * Returns the number of copied records.
-     */
-    private int copyIntactRecords(Path aside) {
-        int saved = 0;
-        @Nullable MVStore old = null;
-        try {
-            old = openForReading(aside);
-            for (Generation generation : generations(old)) {
-                saved += copyIntactRecords(old, generation);
-            }
-        } catch (RuntimeException | AssertionError unreadable) {
-            LOG.debug("the rest of {} cannot be read", aside, unreadable);
-        } finally {
-            abandon(old);
-        }
-        store.commit();
-        return saved;
-    }
-
-    private int copyIntactRecords(MVStore old, Generation generation) {
-        int saved = 0;
-        try {
-            Cursor<Long, byte[]> all = records(old, generation).cursor(null);
-            while (all.hasNext()) {
-                Long number = all.next();
-                if (!RecordFormat.isWhole(all.getValue())) {
-                    break;
-                }
-                records(store, generation).put(number, all.getValue());
-                saved++;
-            }
-        } catch (RuntimeException | AssertionError unreadable) {
-            LOG.debug("the rest of {} cannot be read", generation, unreadable);
-        }
-        return saved;
-    }
+    // Reading
 
     /** Returns the names of the topics that have records. */
     Set<String> topics() {
-        return generations(store).stream().map(Generation::topic).collect(Collectors.toCollection(TreeSet::new));
+        return Generation.allOf(store).stream().map(Generation::topic).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns all records, topic by topic, the oldest first. */
     Iterable<Storage.Entry> records() {
-        return records(generations(store));
+        reopenIfClosed();
+        return () -> new Records(Generation.allOf(store));
     }
 
     /** Returns the records of one topic, the oldest first. */
     Iterable<Storage.Entry> records(String topic) {
-        return records(generations(store).stream()
-                .filter(generation -> generation.topic().equals(topic))
-                .toList());
+        reopenIfClosed();
+        return () -> new Records(Generation.allOf(store, topic));
     }
 
-    private Iterable<Storage.Entry> records(List<Generation> generations) {
-        Origins origins = new Origins();
-        return () -> generations.stream()
-                .flatMap(generation -> records(store, generation).entrySet().stream()
-                        .map(Map.Entry::getValue)
-                        .map(bytes -> new Storage.Entry(
-                                RecordFormat.read(generation.number(), bytes, origins), bytes.length)))
-                .iterator();
+    /** Reads one record at a time by its number, so it needs little heap, and other topics may be written meanwhile. */
+    private final class Records implements Iterator<Storage.Entry> {
+        private final Origins origins = new Origins();
+        private final Deque<Generation> generations;
+        private long number;
+
+        Records(List<Generation> generations) {
+            this.generations = new ArrayDeque<>(generations);
+        }
+
+        @Override
+        public boolean hasNext() {
+            return !generations.isEmpty();
+        }
+
+        @Override
+        public Storage.Entry next() {
+            Generation generation = generations.element();
+            MVMap<Long, byte[]> records = generation.recordsIn(store);
+            byte[] bytes = records.get(number);
+            if (bytes == null || !RecordFormat.isWhole(bytes)) {
+                throw new StorageException(
+                        "record " + number + " of topic '" + generation.topic() + "' in " + path + " is damaged");
+            }
+            number++;
+            if (bytes.length > LARGE_RECORD_BYTES
+                    && Arrays.equals(records.get(number), RecordFormat.spacer(generation.topic()))) {
+                number++;
+            }
+            if (number == records.sizeAsLong()) {
+                generations.remove();
+                number = 0;
+            }
+            return new Storage.Entry(RecordFormat.read(generation.number(), bytes, origins), bytes.length);
+        }
     }
+
+    // Writing
 
     /** See {@link Storage.Journal#append}. */
     int append(Storage.JournalRecord next, boolean forced) {
         byte[] bytes = RecordFormat.write(next);
-        boolean commit = forced || next.state().last();
-        change(commit, open -> {
-            MVMap<Long, byte[]> records = records(open, new Generation(next.topic(), next.generation()));
-            Long last = records.lastKey();
-            records.append(last == null ? 0 : last + 1, bytes);
-        });
-        if (forced) {
-            force();
-        }
-        return bytes.length;
-    }
-
-    private interface Change {
-        void on(MVStore open);
-    }
-
-    /**
-     * Applies a change to the store. MVStore closes a file that it could not write to, so it is opened again if
-     * necessary.
-     *
-     * @param commit whether to write this change and all earlier ones to the file; each commit writes the last page
-     *     again
-     */
-    private void change(boolean commit, Change change) {
         try {
-            if (store.isClosed()) {
-                store = openStore(path);
+            reopenIfClosed();
+            freeInterruptedBatches();
+            boolean isLast = next.state().last();
+            if (!isLast) {
+                checkRoomFor(bytes.length);
             }
-            change.on(store);
-            if (commit) {
-                store.setRetentionTime(isForced ? 0 : UNFORCED_MILLIS);
-                store.commit();
-                isForced = false;
+            Generation generation = new Generation(next.topic(), next.generation());
+            add(generation, bytes);
+            if (bytes.length > LARGE_RECORD_BYTES) {
+                add(generation, RecordFormat.spacer(next.topic()));
             }
+            if (forced || isLast || unforcedBytes >= COMMIT_BYTES) {
+                commit();
+            }
+            if (forced || unforcedBytes >= COMMIT_BYTES || unforcedCommits >= Recovery.MAX_UNFORCED_COMMITS) {
+                force();
+            }
+            return bytes.length;
         } catch (RuntimeException failure) {
+            interrupted.add(next.topic());
+            uncommitted.removeIf(record -> record.generation.topic().equals(next.topic()));
             throw notWritten(failure);
+        }
+    }
+
+    private void add(Generation generation, byte[] bytes) {
+        MVMap<Long, byte[]> records = generation.recordsIn(store);
+        long number = records.sizeAsLong();
+        records.put(number, bytes);
+        uncommitted.add(new Appended(generation, number, bytes));
+        unforcedBytes += bytes.length;
+    }
+
+    private void checkRoomFor(int bytes) {
+        FileStore<?> file = store.getFileStore();
+        long free = path.toFile().getUsableSpace() + file.size() / 100 * (100 - file.getFillRate());
+        if (free < unforcedBytes + bytes + RESERVE_BYTES && path.toFile().getTotalSpace() > 0) {
+            throw new IllegalStateException("no space left on the device");
+        }
+    }
+
+    private void commit() {
+        store.setRetentionTime(unforcedCommits == 0 ? 0 : Integer.MAX_VALUE);
+        if (unforcedCommits == 0 && commitsSinceCheck >= COMMITS_PER_CHECK) {
+            commitsSinceCheck = 0;
+            moveRemainingPages();
+        }
+        store.commit();
+        uncommitted.clear();
+        unforcedCommits++;
+        commitsSinceCheck++;
+    }
+
+    private void moveRemainingPages() {
+        FileStore<?> file = store.getFileStore();
+        long inChunks = file.size() / 100 * file.getFillRate();
+        if (inChunks - usedBytes() > CHUNK_SLACK_BYTES) {
+            store.compact(MIN_CHUNK_PERCENT, (int) CHUNK_SLACK_BYTES / 4);
         }
     }
 
     private void force() {
-        try {
+        if (unforcedCommits > 0) {
             store.sync();
-            isForced = true;
+        }
+        unforcedCommits = 0;
+        unforcedBytes = 0;
+    }
+
+    /** See {@link Storage.Journal#forget}. */
+    void forget(String topic, long olderThan) {
+        try {
+            reopenIfClosed();
+            remove(Generation.allOf(store, topic).stream()
+                    .filter(generation -> generation.number() < olderThan)
+                    .toList());
+            if (store.getFileStore().size() > MAX_SIZE_RATIO * usedBytes() + FILE_SLACK_BYTES) {
+                shrink();
+            }
         } catch (RuntimeException failure) {
             throw notWritten(failure);
         }
     }
 
-    private StorageException notWritten(RuntimeException failure) {
-        abandon(store);
-        return new StorageException("the journal " + path + " cannot be written: " + failure.getMessage(), failure);
-    }
+    /**
+     * A commit is whole or absent, so the records that replace these generations never get lost without the removal.
+     */
+    private void remove(List<Generation> generations) {
 
-    /** See {@link Storage.Journal#forget}. */
-    void forget(String topic, long olderThan) {
         force();
-        change(
-                true,
-                open -> generations(open).stream()
-                        .filter(generation -> generation.topic().equals(topic) && generation.number() < olderThan)
-                        .forEach(generation -> open.removeMap(generation.map())));
-        if (store.getFileStore().size() > MIN_COMPACTED_BYTES && usedPercent() < MIN_USED_PERCENT) {
+        generations.forEach(generation -> store.removeMap(generation.mapName()));
+        commit();
+        force();
+        // MVStore releases space some commits later, which a large batch or a full disk cannot wait for.
+        int releasingCommits = generations.isEmpty() || store.getFileStore().size() < 2 * CHUNK_SLACK_BYTES
+                ? 0
+                : (int) store.getVersionsToKeep() + 3;
+        for (int i = 0; i < releasingCommits; i++) {
+            store.setStoreVersion(store.getStoreVersion());
+            commit();
             force();
-            store.compactFile(COMPACTION_MILLIS);
         }
     }
 
-    private int usedPercent() {
-        FileStore<?> file = store.getFileStore();
-        return file.getFillRate() * file.getChunksFillRate() / 100;
+    // Failures
+
+    private StorageException notWritten(RuntimeException failure) {
+        store.closeImmediately();
+        return new StorageException("the journal " + path + " cannot be written: " + failure.getMessage(), failure);
     }
 
-    /** Closes the file, and compacts it: by copying if it is sparse and copying is quick, otherwise in place. */
+    private void reopenIfClosed() {
+        if (store.isClosed()) {
+            store = new Recovery(path, owner).reopen();
+            unforcedCommits = 0;
+            unforcedBytes = uncommitted.stream()
+                    .mapToLong(record -> record.bytes.length)
+                    .sum();
+            uncommitted.forEach(record -> record.generation.recordsIn(store).put(record.number, record.bytes));
+        }
+    }
+
+    /**
+     * Removes the generations in which no batch has ended. They hold nothing that a caller was promised, and each retry
+     * on a full disk would leave another one. The oldest generation stays, since it may be all that is left of a
+     * damaged file.
+     */
+    private void freeInterruptedBatches() {
+        if (!interrupted.isEmpty()) {
+            remove(interrupted.stream()
+                    .flatMap(topic -> Generation.allOf(store, topic).stream().skip(1))
+                    .filter(this::hasNoWholeBatch)
+                    .toList());
+            interrupted.clear();
+        }
+    }
+
+    private boolean hasNoWholeBatch(Generation generation) {
+        for (Records records = new Records(List.of(generation)); records.hasNext(); ) {
+            if (records.next().record().state().last()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // Shrinking and closing
+
+    private long usedBytes() {
+        FileStore<?> file = store.getFileStore();
+        return file.size() * file.getFillRate() * file.getChunksFillRate() / (100 * 100);
+    }
+
+    private boolean canBeCopied() {
+        return usedBytes() < MAX_COPIED_BYTES && path.toFile().getUsableSpace() > 2 * usedBytes();
+    }
+
+    private void shrink() {
+        if (canBeCopied()) {
+            replaceWithCopy();
+            reopenIfClosed();
+        } else {
+            store.compactFile(COMPACTION_MILLIS);
+            store.sync();
+        }
+    }
+
+    /** Closes the file, and shrinks it if it is sparse: by copying if that is quick, otherwise in place. */
     @Override
     public void close() {
-        if (store.isReadOnly()) {
-            abandon(store);
-        } else if (!store.isClosed()) {
+        if (store.isClosed() || store.isReadOnly()) {
+            store.closeImmediately();
+            return;
+        }
+        try {
+            commit();
             force();
-            int used = usedPercent();
-            long usedBytes = store.getFileStore().size() / 100 * used;
-            if (used < CLOSE_MIN_USED_PERCENT
-                    && usedBytes < MAX_COPIED_BYTES
-                    && path.toFile().getUsableSpace() > 2 * usedBytes) {
+            boolean isSparse = usedBytes() * 100 < store.getFileStore().size() * CLOSE_MIN_USED_PERCENT;
+            if (isSparse && canBeCopied()) {
                 replaceWithCopy();
             }
-            try {
-                store.close(CLOSE_COMPACTION_MILLIS);
-            } catch (RuntimeException failure) {
-                throw notWritten(failure);
-            }
+            store.close(isSparse ? CLOSE_COMPACTION_MILLIS : 0);
+        } catch (RuntimeException failure) {
+            throw notWritten(failure);
         }
     }
 
@@ -423,10 +401,10 @@ final class JournalFile implements AutoCloseable {
     private void replaceWithCopy() {
         try (CompactCopy copy = new CompactCopy(path)) {
             Owner.map(copy.store()).putAll(Owner.map(store));
-            Owner.map(copy.store()).put(COPIED, String.valueOf(count(store)));
-            generations(store)
+            Owner.map(copy.store()).put(Verification.COPIED, String.valueOf(Generation.countRecords(store)));
+            Generation.allOf(store)
                     .forEach(generation ->
-                            records(store, generation).forEach(records(copy.store(), generation)::append));
+                            generation.recordsIn(store).forEach(generation.recordsIn(copy.store())::append));
             copy.finish();
             store.close();
             copy.replaceOriginal();

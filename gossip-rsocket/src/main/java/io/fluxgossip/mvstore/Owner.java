@@ -36,8 +36,20 @@ record Owner(int format, String cluster, String node) {
      * @throws IllegalStateException if the file is damaged
      */
     void claim(MVStore store, Path path) {
-        if (map(store).isEmpty() && store.getFileStore().size() <= NEW_BYTES) {
+        if (isNew(store)) {
             write(store);
+        } else {
+            check(store, path);
+        }
+    }
+
+    private static boolean isNew(MVStore store) {
+        return map(store).isEmpty() && store.getFileStore().size() <= NEW_BYTES;
+    }
+
+    /** Works like {@link #claim}, but leaves a new file as it is. */
+    void check(MVStore store, Path path) {
+        if (isNew(store)) {
             return;
         }
         Owner other = read(store);

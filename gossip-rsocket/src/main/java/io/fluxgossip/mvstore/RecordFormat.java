@@ -1,5 +1,6 @@
 package io.fluxgossip.mvstore;
 
+import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.rsocket.wire.Frame;
 import io.fluxgossip.rsocket.wire.FrameReader;
@@ -33,6 +34,12 @@ final class RecordFormat {
         ByteBuffer head = ByteBuffer.wrap(bytes).putLong(Integer.BYTES, next.writtenMillis());
         head.putInt(0, checksum(bytes));
         return bytes;
+    }
+
+    /** Returns a record that changes nothing when it is applied. */
+    static byte[] spacer(String topic) {
+        return write(
+                new Storage.JournalRecord(0, 0, new Message.State(topic, Delta.EMPTY, Delta.EMPTY, /* last= */ false)));
     }
 
     private static int checksum(byte[] bytes) {

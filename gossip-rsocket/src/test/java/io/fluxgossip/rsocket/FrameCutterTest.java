@@ -1,6 +1,5 @@
 package io.fluxgossip.rsocket;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -10,6 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,15 +87,16 @@ class FrameCutterTest {
         assertThat(cut()).hasSize(1);
     }
 
-    @Test void onlyBytesThatEndWithinAFrameAreReportedAsAPart() {
-AtomicInteger parts = new AtomicInteger();
-EmbeddedChannel socket = new EmbeddedChannel();
-socket.pipeline().addLast(FrameCutter.of(socket, () -> 100, parts::incrementAndGet));
+    @Test
+    void onlyBytesThatEndWithinAFrameAreReportedAsAPart() {
+        AtomicInteger parts = new AtomicInteger();
+        EmbeddedChannel socket = new EmbeddedChannel();
+        socket.pipeline().addLast(FrameCutter.of(socket, () -> 100, parts::incrementAndGet));
 
-socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {0, 0, 2, 7}));
-socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {7}));
+        socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {0, 0, 2, 7}));
+        socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {7}));
 
-assertThat(parts).hasValue(1);
-assertThat(socket.finishAndReleaseAll()).isTrue();
-}
+        assertThat(parts).hasValue(1);
+        assertThat(socket.finishAndReleaseAll()).isTrue();
+    }
 }

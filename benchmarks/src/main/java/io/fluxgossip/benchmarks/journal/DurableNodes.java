@@ -8,6 +8,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.storage.Storage;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class DurableNodes implements AutoCloseable {
         GossipNode node = RSocketGossip.cluster("journals")
                 .name(name)
                 .seeds(Seeds.fixed(seeds))
-                .node(spec -> spec.storage(MvStorage.in(directory)).meters(registry))
+                .node(spec -> spec.storage(storage()).meters(registry))
                 .startNow(LIMIT);
         nodes.add(node);
         node.topic(DURABLE);
@@ -119,6 +120,10 @@ final class DurableNodes implements AutoCloseable {
 
     long fileBytes(String name) throws IOException {
         return Files.size(directory.resolve(name + ".mv"));
+    }
+
+    Storage storage() {
+        return MvStorage.in(directory);
     }
 
     @Override

@@ -36,7 +36,11 @@ public final class JournalCosts {
         FILE_CLOSED("File size / data after closing"),
         READING("CPU time to read the file, s"),
         CATCHING_UP("Overhead of catching up on 1,000 entries, KiB"),
-        RESTART("Sent per pair when all 5 nodes restart, KiB");
+        RESTART("Sent per pair when all 5 nodes restart, KiB"),
+        SMALL_FILE("80 kB of data, one write of 80 B a second: largest file, MB"),
+        SMALL_WRITTEN("80 kB of data: bytes written per byte of updates"),
+        LARGE_FILE("15 MB of data, 200 writes of 1.5 kB a second: largest file, MB"),
+        LARGE_WRITTEN("15 MB of data: bytes written per byte of updates");
 
         private final String label;
 
@@ -78,7 +82,14 @@ public final class JournalCosts {
         costs.writing();
         costs.reading();
         costs.restartOfAll();
+        print(DiskUse.measure(1_000, ENTRY_BYTES, 1, 7_200), Figure.SMALL_FILE, Figure.SMALL_WRITTEN);
+        print(DiskUse.measure(10_000, 1_500, 200, 300), Figure.LARGE_FILE, Figure.LARGE_WRITTEN);
         System.exit(0);
+    }
+
+    private static void print(DiskUse use, Figure file, Figure written) {
+        FigureLine.print(file, use.fileMegabytes());
+        FigureLine.print(written, use.writtenPerByte());
     }
 
     private void writing() throws IOException {

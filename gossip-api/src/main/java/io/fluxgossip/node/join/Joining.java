@@ -42,6 +42,7 @@ public final class Joining {
     private final OneTimeSignal allKnownSignal = new OneTimeSignal();
 
     private volatile boolean joined;
+    private boolean hasFoundCluster;
     private volatile List<String> unreachedSeeds = List.of();
 
     /** Whether this node has, at least once, known as many members as its peers, or has been the first node. */
@@ -83,6 +84,11 @@ public final class Joining {
     /** Returns whether this node belongs to a cluster, one that it has found or begun. Safe from any thread. */
     public boolean hasJoined() {
         return joined;
+    }
+
+    /** Returns whether this node has joined a cluster that was running, instead of beginning one. */
+    public boolean hasFoundCluster() {
+        return hasFoundCluster;
     }
 
     /** Returns whether this node has joined, and has known all members at least once. Safe from any thread. */
@@ -191,6 +197,7 @@ public final class Joining {
     private void markJoined(boolean isFirst) {
         if (!joined) {
             joined = true;
+            hasFoundCluster = !isFirst;
             members.onLocalNodeJoined();
             String begun = members.presentCount() == 0
                     ? "is the first of its cluster"

@@ -17,18 +17,27 @@ import reactor.core.publisher.Sinks.EmitResult;
  * Replica}, which the topic then takes over. The entries have one of three sources:
  *
  * <ul>
- *   <li>{@link OpenedJournal} reads the records of all topics when the node starts.
- *   <li>{@link StoredTopics} reads the records of one topic again, asynchronously, if they were released from memory.
+ *   <li>{@link OpenedJournal} reads the records of as many topics as fit when the node starts.
+ *   <li>{@link StoredTopics} reads the records of one topic again, asynchronously, if they did not fit or were released
+ *       from memory.
  *   <li>{@link StoredTopics} copies the replica of a topic that was closed a short time ago.
  * </ul>
  */
 public final class JournalContent {
 
+    private static final int ENTRY_HEAP_BYTES = 150;
+
     private final JournalReader reader;
     private final Sinks.Empty<Void> loaded = Sinks.empty();
     private volatile boolean isLoaded;
-    private long generation;
+    private long highestGeneration;
+
+    /** The highest generation in which a batch has ended. */
+    private long wholeGeneration;
+
     private long bytes;
+    private long writtenMillis;
+    private volatile boolean isWhole = true;
 
     /** @param writer the origin under which this node is going to write to the topic */
     JournalContent(String topic, NodeId writer) {
@@ -41,8 +50,13 @@ public final class JournalContent {
      */
     void applyRecord(Storage.Entry entry, long nowMillis) {
         Storage.JournalRecord record = entry.record();
-        generation = Math.max(generation, record.generation());
+
+        highestGeneration = Math.max(highestGeneration, record.generation());
+        if (record.state().last()) {
+            wholeGeneration = Math.max(wholeGeneration, record.generation());
+        }
         bytes += entry.bytes();
+        writtenMillis = Math.max(writtenMillis, record.writtenMillis());
         reader.read(record.state(), Math.min(nowMillis, record.writtenMillis()));
     }
 
@@ -57,6 +71,7 @@ public final class JournalContent {
         records.subscribe(
                 entry -> applyRecord(entry, nowMillis),
                 failure -> {
+                    isWhole = false;
                     onFailure.accept(failure);
                     markLoaded();
                 },
@@ -93,13 +108,28 @@ public final class JournalContent {
         reader.finish(nowMillis, limits);
     }
 
-    /** Returns the highest generation of the records that were read, 0 if none was; see {@link JournalWriter}. */
+    /** Returns the generation for further records. One without a whole batch is skipped, so that it can be deleted. */
     public long generation() {
-        return generation;
+        return wholeGeneration == highestGeneration ? highestGeneration : highestGeneration + 1;
     }
 
     /** Returns the total size of the records that were read. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Returns when the last record was written, by the wall clock; 0 if none was read. */
+    public long writtenMillis() {
+        return writtenMillis;
+    }
+
+    /** Returns false if reading has ended with a failure. */
+    boolean isWhole() {
+        return isWhole;
+    }
+
+    /** Estimates the heap of the entries. */
+    long heapBytes() {
+        return replica().bytes() + (long) ENTRY_HEAP_BYTES * replica().entryCount();
     }
 }

@@ -4,6 +4,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.StorageException;
+import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
@@ -14,8 +15,10 @@ import io.fluxgossip.storage.Storage;
 import io.micrometer.core.instrument.Timer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -32,12 +35,15 @@ import reactor.util.Loggers;
  * series of pieces up to one that is marked as the last, after which the journal lacks nothing. At most one batch
  * begins in each {@link Fsync#interval}.
  *
- * <p><b>Generations.</b> Superseded entries make the journal grow. When it is more than twice as large as the topic, it
- * is compacted: a second cursor rewrites all entries under the next <i>generation</i> number, alternating with pieces
- * of new changes. When the new generation is complete, the older ones are deleted.
+ * <p><b>Generations.</b> Superseded entries make the journal grow, until the {@link RewritePolicy} calls for a
+ * <i>rewrite</i>. A second cursor then copies all entries under the next <i>generation</i> number, alternating with
+ * pieces of changes, which get the number after that. So no caller relies on an unfinished copy, and the storage may
+ * delete it. A key that is written meanwhile can escape the copy, so the older generations are deleted only after the
+ * next batch of changes.
  *
- * <p><b>Failures.</b> After an error it is unknown what was stored. The waiting callers fail, the topic continues in
- * memory, and after 5 s all entries are written as a new generation.
+ * <p><b>Failures.</b> After a failed append it is unknown what was stored. The waiting callers fail, the topic
+ * continues in memory, and after 5 s all entries are written as a new generation. A failed deletion is repeated. A
+ * storage that hangs counts as failing until it answers.
  */
 public final class JournalWriter {
 
@@ -49,23 +55,48 @@ public final class JournalWriter {
     /** Number of intervals a journal may lag before writes are slowed down. */
     private static final int MAX_LAG_INTERVALS = 2;
 
-    /** A rewrite begins when the current generation is this many times as large as the keys and values of the topic. */
-    private static final int REWRITE_RATIO = 2;
+    /**
+     * Shortest time after which an idle topic gets an empty record, by which the next start knows the age of the file.
+     */
+    private static final long MIN_IDLE_RECORD_MILLIS = 3_600_000;
 
-    /** During a rewrite, writes are slowed down when the new generation is this many times as large as the topic. */
-    private static final int BACKPRESSURE_RATIO = 4;
+    private enum Phase {
+        /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
+        AWAITING_PREVIOUS_WRITER,
+        IDLE,
+        /** A timer is set for the next batch. */
+        SCHEDULED,
+        /** The storage is working on a piece. The next one is created only after that. */
+        APPENDING,
+        /** The topic or the node is closed. */
+        FINISHED
+    }
 
-    /** Size that a generation may have in addition to those ratios, so that a small journal is never rewritten. */
-    private static final long SIZE_ALLOWANCE_BYTES = 1 << 20;
+    /** The records with one number. */
+    private static final class Generation {
+        final long number;
+        long bytes;
+
+        /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
+        boolean hasWholeBatch;
+
+        Generation(long number) {
+            this.number = number;
+        }
+    }
 
     private final Loop loop;
     private final GossipCore core;
-    private final Storage.Journal journal;
+    private final WatchedJournal journal;
     private final String topic;
     private final Replica replica;
     private final Fsync fsync;
     private final Consumer<Boolean> storageHealthListener;
     private final JournalGate gate;
+    private final RewritePolicy policy;
+    private final long idleRecordMillis;
+
+    private Phase phase = Phase.IDLE;
 
     /** Records how long the storage takes for each piece; null without a meter registry. */
     private volatile @Nullable Timer appendTimer;
@@ -76,37 +107,37 @@ public final class JournalWriter {
     /** Creates the pieces of a rewrite; null unless a rewrite is in progress. */
     private @Nullable JournalCursor rewriteCursor;
 
-    /** The generation of the records that are appended. */
-    private long generation;
+    /** The generation that receives the changes. */
+    private Generation changes = new Generation(0);
 
-    /** Whether the current generation contains the whole topic, so that the older ones are not needed. */
-    private boolean isGenerationComplete;
+    /**
+     * The generation that is receiving all entries, and replaces the older ones after that; null if there is none. It
+     * is {@link #changes} for a new cursor, and the one before in a rewrite.
+     */
+    private @Nullable Generation copy = changes;
 
-    private long generationBytes;
-    private long olderGenerationsBytes;
+    /** The size of all other generations. */
+    private long otherBytes;
+
+    /** False if the journal could not be read completely, so that it may hold entries that the replica lacks. */
+    private boolean mayDelete = true;
+
+    /** The generation before which a deletion has failed; null unless it waits to be repeated. */
+    private @Nullable Generation undeletedBefore;
+
+    private long lastAppendMillis;
 
     /** The size of all generations at the last check, for meters on other threads. */
     private volatile long totalBytes;
 
-    /** Whether the storage is working on a piece. The next piece is created only after that. */
-    private boolean isAppending;
-
     /** Whether the last piece of changes ended its batch. */
     private boolean isBatchEnded = true;
-
-    /** Whether a timer is set for {@link #nextWriteMillis}. */
-    private boolean isWriteScheduled;
-
-    /** Whether {@link #finish} was called, because the topic or the node is closed. */
-    private boolean isFinished;
 
     /** Completes when the piece that is being appended is stored; empty if there is none. */
     private Mono<?> pendingAppend = Mono.empty();
 
     /** Completes when the writer of an earlier opening of the topic is done. The records of the two must not mix. */
     private Mono<Void> previousWriterDone = Mono.empty();
-
-    private boolean isPreviousWriterDone = true;
 
     /** The earliest time for the next piece of changes; 0 if it may be written at once. */
     private long nextWriteMillis;
@@ -133,21 +164,26 @@ public final class JournalWriter {
      * Creates the writer of a topic that has just been opened. It assumes that the journal has nothing of the topic,
      * unless {@link #continueRestoredGeneration} or {@link #startAfter} is called next.
      *
+     * @param topicCount returns the number of topics in the journal
      * @param storageHealthListener receives true after each stored batch, and false after each failure
      */
     public JournalWriter(
             Loop loop,
             GossipCore core,
-            Storage.Journal journal,
-            String topic,
-            Fsync fsync,
+            WatchedJournal journal,
+            TopicConfig config,
+            IntSupplier topicCount,
             Consumer<Boolean> storageHealthListener) {
         this.loop = loop;
         this.core = core;
         this.journal = journal;
-        this.topic = topic;
+        this.topic = config.name();
         this.replica = core.replica(topic);
-        this.fsync = fsync;
+        this.fsync = Objects.requireNonNull(config.fsync());
+        this.policy = new RewritePolicy(replica, topicCount);
+        this.idleRecordMillis =
+                Math.max(MIN_IDLE_RECORD_MILLIS, config.tombstoneTtl().toMillis() / 4);
+        this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
         this.gate = new JournalGate(loop);
         this.changeCursor = core.attachJournal(topic);
@@ -158,26 +194,39 @@ public final class JournalWriter {
     }
 
     /** Continues the generation from which the topic was restored, so that only later changes are written. */
-    public void continueRestoredGeneration(long restoredGeneration, long restoredBytes) {
+    public void continueRestoredGeneration(JournalContent restored) {
         assert loop.isWithin();
-        generation = restoredGeneration;
-        generationBytes = restoredBytes;
-        isGenerationComplete = true;
+        changes = new Generation(restored.generation());
+        changes.bytes = restored.bytes();
+        copy = null;
+        mayDelete = restored.isWhole();
+        lastAppendMillis -= Math.max(0, loop.clockMillis() - restored.writtenMillis());
         changeCursor.markAllStored();
         writtenFingerprint = replica.fingerprint();
     }
 
     /**
-     * Follows the writer of an earlier opening of the topic in this run of the node. When that writer has stored its
-     * last changes, or has failed to, this one writes the whole topic as the next generation.
+     * Follows the writer of an earlier opening in this run of the node. When that is done, this one writes the whole
+     * topic.
      */
-    public void startAfter(FinalState previous) {
+    public void startAfter(FinalState previous, @Nullable JournalContent restored) {
         assert loop.isWithin();
-        generation = previous.generation + 1;
-        olderGenerationsBytes = previous.bytes;
-        isPreviousWriterDone = false;
+        changes = new Generation(previous.generation + 1);
+        copy = changes;
+        otherBytes = previous.bytes;
+        mayDelete = previous.mayDelete && (restored == null || restored.isWhole());
+        phase = Phase.AWAITING_PREVIOUS_WRITER;
         previousWriterDone = previous.stored.onErrorComplete();
-        previousWriterDone.subscribe(null, null, () -> loop.run(() -> isPreviousWriterDone = true));
+        previousWriterDone.subscribe(null, null, () -> loop.run(() -> resume(() -> {})));
+    }
+
+    /** Ends a phase of waiting and takes the next step, unless this writer has finished meanwhile. */
+    private void resume(Runnable nextStep) {
+        if (phase != Phase.FINISHED) {
+            phase = Phase.IDLE;
+            pendingAppend = Mono.empty();
+            nextStep.run();
+        }
     }
 
     /** Passes updates of the topic to the cursor. Nothing is written before the next {@link #writeIfDue}. */
@@ -203,10 +252,15 @@ public final class JournalWriter {
      */
     public void writeIfDue() {
         assert loop.isWithin();
-        totalBytes = olderGenerationsBytes + generationBytes;
+        if (phase == Phase.FINISHED) {
+            return;
+        }
+        if (failure == null && phase != Phase.IDLE && phase != Phase.SCHEDULED && journal.isHung()) {
+            fail(WatchedJournal.hangError(), "until the storage answers");
+        }
+        totalBytes = journalBytes();
         gate.setClosed(needsBackpressure());
-        boolean canWrite = !isAppending && !isWriteScheduled && !isFinished && isPreviousWriterDone;
-        if (!canWrite || !hasPendingWork()) {
+        if (phase != Phase.IDLE || !hasPendingWork()) {
             return;
         }
         long now = loop.now();
@@ -216,14 +270,13 @@ public final class JournalWriter {
         if (nextWriteMillis <= now) {
             writeChanges();
         } else {
-            isWriteScheduled = true;
-            loop.schedule(
-                    () -> loop.background().submit(() -> {
-                        isWriteScheduled = false;
-                        writeChanges();
-                    }),
-                    nextWriteMillis - now);
+            phase = Phase.SCHEDULED;
+            loop.schedule(() -> loop.background().submit(() -> resume(this::writeChanges)), nextWriteMillis - now);
         }
+    }
+
+    private long journalBytes() {
+        return otherBytes + changes.bytes + (copy == null || copy.equals(changes) ? 0 : copy.bytes);
     }
 
     /** Returns a new cursor that reads the whole replica, from which a closed topic can be opened again. */
@@ -238,13 +291,10 @@ public final class JournalWriter {
      */
     private boolean needsBackpressure() {
         boolean isLagging = lagMillis() > MAX_LAG_INTERVALS * fsync.interval().toMillis();
-        boolean isRewriteTooSlow = rewriteCursor != null && exceedsSizeRatio(BACKPRESSURE_RATIO);
-        boolean mayDelayWrites = failure == null && !isFinished && !fsync.isEachWrite();
+        boolean isRewriteTooSlow =
+                copy != null && !copy.equals(changes) && policy.isOutrunBy(copy.bytes + changes.bytes);
+        boolean mayDelayWrites = failure == null && !fsync.isEachWrite();
         return mayDelayWrites && (isLagging || isRewriteTooSlow);
-    }
-
-    private boolean exceedsSizeRatio(int ratio) {
-        return generationBytes > ratio * replica.bytes() + SIZE_ALLOWANCE_BYTES;
     }
 
     /** Completes when writes need not be slowed down; usually at once. Safe from any thread. */
@@ -252,19 +302,23 @@ public final class JournalWriter {
         return gate.whenOpen();
     }
 
-    /** Returns whether a rewrite is in progress, a caller waits, keys were removed, or the replica has changed. */
+    /** Returns whether a batch is needed, if only an empty one. */
     private boolean hasPendingWork() {
-        return rewriteCursor != null
+        return copy != null
+                || failure != null
+                || isIdleRecordDue()
                 || !nextBatchWaiters.isEmpty()
                 || changeCursor.hasPendingRemovals()
                 || !replica.fingerprint().equals(writtenFingerprint);
     }
 
+    private boolean isIdleRecordDue() {
+        return loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0;
+    }
+
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
     private void writeChanges() {
-        if (isAppending || isFinished) {
-            return;
-        }
+
         nextWriteMillis = loop.now() + fsync.interval().toMillis();
         Fingerprint fingerprint = replica.fingerprint();
         State piece = changeCursor.next(loop.now());
@@ -273,12 +327,12 @@ public final class JournalWriter {
             currentBatchWaiters = nextBatchWaiters;
             nextBatchWaiters = new ArrayList<>();
         }
-        boolean isSkipped = canSkip(piece);
+        boolean isSkipped = canSkip(piece) && !isIdleRecordDue();
         isBatchEnded = piece.last();
         if (isSkipped) {
-            onChangesStored(piece, 0);
+            onChangesStored(piece, /* isAppended= */ false);
         } else {
-            append(piece, size -> onChangesStored(piece, size));
+            append(changes, piece, () -> onChangesStored(piece, /* isAppended= */ true));
         }
     }
 
@@ -290,23 +344,23 @@ public final class JournalWriter {
         return isBatchEnded && piece.delta().isEmpty() && piece.beyondGaps().isEmpty();
     }
 
-    /** @param onStored receives the size of the record in bytes, within the loop, unless this writer has finished */
-    private void append(State piece, Consumer<Integer> onStored) {
-        isAppending = true;
+    /** Appends a piece, and then runs {@code onStored} within the loop, unless this writer has finished. */
+    private void append(Generation generation, State piece, Runnable onStored) {
+        phase = Phase.APPENDING;
+        lastAppendMillis = loop.now();
         long startNanos = System.nanoTime();
-        boolean forceToDisk = fsync.isEachWrite() || (fsync.forced() && piece.last());
-        Mono<Integer> stored = journal.append(recordOf(piece), forceToDisk).cache();
+        boolean forceToDisk = (fsync.isEachWrite() && generation.equals(changes)) || (fsync.forced() && piece.last());
+        Mono<Integer> stored =
+                journal.append(recordOf(generation, piece), forceToDisk).cache();
         pendingAppend = stored;
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
                 .subscribe(
                         size -> loop.background().submit(() -> {
-                            isAppending = false;
-                            if (!isFinished) {
-                                pendingAppend = Mono.empty();
-                                onStored.accept(size);
-                            }
+                            generation.bytes += size;
+                            generation.hasWholeBatch |= piece.last();
+                            resume(onStored);
                         }),
-                        error -> loop.background().submit(() -> onFailure(error)));
+                        error -> loop.background().submit(() -> resume(() -> startOver(error))));
     }
 
     private void recordAppendTime(long nanos) {
@@ -316,38 +370,33 @@ public final class JournalWriter {
         }
     }
 
-    private Storage.JournalRecord recordOf(State piece) {
-        return new Storage.JournalRecord(generation, loop.clockMillis(), piece);
+    private Storage.JournalRecord recordOf(Generation generation, State piece) {
+        return new Storage.JournalRecord(generation.number, loop.clockMillis(), piece);
     }
 
-    /**
-     * Completes the callers that waited for a piece of changes, and continues with the next piece.
-     *
-     * @param size bytes of the record; 0 if the piece was skipped
-     */
-    private void onChangesStored(State piece, int size) {
-        assert loop.isWithin();
-        generationBytes += size;
-        changeCursor.onPieceStored();
+    /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
+    private void onChangesStored(State piece, boolean isAppended) {
+        if (piece.last() || changes.hasWholeBatch) {
+            changeCursor.onPieceStored();
+        }
         List<MonoSink<Void>> satisfied = currentBatchWaiters;
         currentBatchWaiters = List.of();
-        satisfied.forEach(MonoSink::success);
         if (piece.last()) {
             behindSinceMillis = 0;
             failure = null;
-            storageHealthListener.accept(true);
-            // Outside of a rewrite, the first batch of a new generation contains the whole topic.
-            if (!isGenerationComplete && rewriteCursor == null) {
-                completeGeneration();
+            reportHealth();
+            if (copy != null && rewriteCursor == null) {
+                replaceOlderGenerations(copy);
             }
         } else {
             nextWriteMillis = 0;
         }
-        if (fsync.isEachWrite() && size > 0) {
+        advanceRewrite();
+        satisfied.forEach(MonoSink::success);
+        if (fsync.isEachWrite() && isAppended) {
             // With this setting, the node confirms a write to a peer only when the write is on the disk.
             loop.perform(core.journalAdvanced(loop.now()));
         }
-        advanceRewrite();
         writeIfDue();
     }
 
@@ -356,64 +405,97 @@ public final class JournalWriter {
      * each piece of changes, so that the two kinds alternate.
      */
     private void advanceRewrite() {
-        if (rewriteCursor == null && isGenerationComplete && exceedsSizeRatio(REWRITE_RATIO)) {
+        if (copy == null && mayDelete && undeletedBefore == null && policy.isDue(journalBytes())) {
+            otherBytes = journalBytes();
+            copy = new Generation(changes.number + 1);
+            changes = new Generation(changes.number + 2);
             rewriteCursor = changeCursor.newCursorFromStart();
-            beginGeneration();
         }
-        JournalCursor cursor = rewriteCursor;
-        if (cursor != null && !isAppending) {
-            State piece = cursor.next(loop.now());
-            append(piece, size -> {
-                generationBytes += size;
+        if (copy != null && rewriteCursor != null) {
+            State piece = rewriteCursor.next(loop.now());
+            append(copy, piece, () -> {
                 nextWriteMillis = 0;
                 if (piece.last()) {
                     rewriteCursor = null;
-                    completeGeneration();
                 }
                 writeIfDue();
             });
         }
     }
 
-    private void beginGeneration() {
-        generation++;
-        isGenerationComplete = false;
-        olderGenerationsBytes += generationBytes;
-        generationBytes = 0;
-    }
-
-    /** Deletes the older generations, since the current one contains the whole topic. */
-    private void completeGeneration() {
-        isGenerationComplete = true;
-        olderGenerationsBytes = 0;
-        journal.forget(topic, generation)
-                .subscribe(null, error -> loop.background().submit(() -> onFailure(error)));
-    }
-
-    /** Fails the waiting callers, and starts over: after a pause, a new cursor writes all entries again. */
-    private void onFailure(Throwable cause) {
-        assert loop.isWithin();
-        if (isFinished) {
-            return;
+    /** Deletes the generations before a copy, which together with the later ones contains the whole topic. */
+    private void replaceOlderGenerations(Generation complete) {
+        policy.onCopyStored(complete.bytes);
+        copy = null;
+        if (mayDelete) {
+            otherBytes = complete.equals(changes) ? 0 : complete.bytes;
+            deleteBefore(complete);
         }
-        isAppending = false;
-        pendingAppend = Mono.empty();
-        storageHealthListener.accept(false);
+    }
+
+    private void deleteBefore(Generation complete) {
+        journal.forget(topic, complete.number)
+                .subscribe(
+                        null,
+                        error -> loop.background().submit(() -> onNotDeleted(complete, error)),
+                        () -> loop.background().submit(() -> onDeleted(complete)));
+    }
+
+    private void onDeleted(Generation complete) {
+        if (undeletedBefore != null && undeletedBefore.number <= complete.number) {
+            undeletedBefore = null;
+            reportHealth();
+        }
+    }
+
+    private void onNotDeleted(Generation complete, Throwable cause) {
         LOG.warn(
-                "{}: topic '{}' cannot be stored and is kept in memory only; retrying in {} ms: {}",
+                "{}: old records of topic '{}' cannot be deleted; retrying in {} ms: {}",
                 loop.id().name(),
                 topic,
                 RETRY_MILLIS,
                 StorageException.reasonOf(cause));
-        beginGeneration();
+        undeletedBefore = complete;
+        reportHealth();
+        loop.schedule(
+                () -> loop.background().submit(() -> {
+                    if (phase != Phase.FINISHED && complete.equals(undeletedBefore)) {
+                        deleteBefore(complete);
+                    }
+                }),
+                RETRY_MILLIS);
+    }
+
+    private void reportHealth() {
+        if (phase != Phase.FINISHED) {
+            storageHealthListener.accept(failure == null && undeletedBefore == null);
+        }
+    }
+
+    /** Handles a failed append: after a pause, a new cursor writes all entries again. */
+    private void startOver(Throwable cause) {
+        otherBytes = journalBytes();
+        changes = new Generation(changes.number + 1);
+        copy = changes;
         rewriteCursor = null;
         writtenFingerprint = null;
         changeCursor = core.attachJournal(topic);
         nextWriteMillis = loop.now() + RETRY_MILLIS;
+        fail(cause, "and is tried again in " + RETRY_MILLIS + " ms");
+        writeIfDue();
+    }
+
+    private void fail(Throwable cause, String outlook) {
+        LOG.warn(
+                "{}: topic '{}' cannot be stored and is kept in memory only, {}: {}",
+                loop.id().name(),
+                topic,
+                outlook,
+                StorageException.reasonOf(cause));
         StorageException error = notStoredError(cause);
         failure = error;
+        reportHealth();
         removeAllWaiters().forEach(sink -> sink.error(error));
-        writeIfDue();
     }
 
     private StorageException notStoredError(Throwable cause) {
@@ -441,9 +523,10 @@ public final class JournalWriter {
      *
      * @param generation the generation of the last records
      * @param bytes the size of all generations, without the records that were still to be stored
+     * @param mayDelete false if the journal may hold entries that the replica lacks
      * @param stored completes when the last changes are stored, and fails if they cannot be
      */
-    public record FinalState(long generation, long bytes, Mono<Void> stored) {}
+    public record FinalState(long generation, long bytes, boolean mayDelete, Mono<Void> stored) {}
 
     /**
      * Stores the remaining changes without waiting for the interval, and then completes the waiting callers. Called
@@ -451,13 +534,18 @@ public final class JournalWriter {
      */
     public FinalState finish() {
         assert loop.isWithin();
-        isFinished = true;
+        phase = Phase.FINISHED;
         gate.setClosed(false);
         List<MonoSink<Void>> waiters = removeAllWaiters();
+        Generation replacing = rewriteCursor == null && mayDelete && otherBytes > 0 ? copy : null;
         Sinks.Empty<Void> stored = Sinks.empty();
         previousWriterDone
                 .then(pendingAppend)
                 .thenMany(appendRemainingPiece().repeat().takeWhile(hasMore -> hasMore))
+                .then(
+                        replacing == null
+                                ? Mono.empty()
+                                : journal.forget(topic, replacing.number).onErrorComplete())
                 .onErrorMap(this::notStoredError)
                 .subscribe(
                         null,
@@ -469,7 +557,7 @@ public final class JournalWriter {
                             waiters.forEach(MonoSink::success);
                             stored.tryEmitEmpty().orThrow();
                         });
-        return new FinalState(generation, olderGenerationsBytes + generationBytes, stored.asMono());
+        return new FinalState(changes.number, journalBytes(), mayDelete, stored.asMono());
     }
 
     /** Appends one piece of changes and forces it to the disk, and emits whether more pieces follow. */
@@ -480,7 +568,7 @@ public final class JournalWriter {
                     isBatchEnded = piece.last();
                     return isSkipped
                             ? Mono.just(false)
-                            : journal.append(recordOf(piece), true).thenReturn(!piece.last());
+                            : journal.append(recordOf(changes, piece), true).thenReturn(!piece.last());
                 });
     }
 

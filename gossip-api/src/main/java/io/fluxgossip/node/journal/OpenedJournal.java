@@ -5,6 +5,8 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.storage.Storage;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,24 +19,31 @@ import reactor.util.Loggers;
 /**
  * The journal of a starting node, and the durable topics that were read from it. The journal is the node's log of
  * records in its {@link Storage}. The node opens and reads it before it opens its port, so that it requests from its
- * peers only the writes that it has missed.
+ * peers only the writes that it has missed. Topics that exceed the heap budget or a third of the heap are left on the
+ * disk until they are opened.
  */
 public final class OpenedJournal {
 
     /** The result for a node without a storage. */
-    public static final OpenedJournal NONE = new OpenedJournal(null, Map.of());
+    public static final OpenedJournal NONE = new OpenedJournal(null, 0);
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Time between two lines of the log about the progress of reading. */
     private static final long PROGRESS_LOG_INTERVAL_MILLIS = 1_000;
 
-    private final Storage.@Nullable Journal journal;
-    private final Map<String, JournalContent> contentByTopic;
+    private static final int HEAP_DIVISOR = 3;
 
-    private OpenedJournal(Storage.@Nullable Journal journal, Map<String, JournalContent> contentByTopic) {
+    private final Storage.@Nullable Journal journal;
+    private final Map<String, JournalContent> contentByTopic = new ConcurrentHashMap<>();
+    private final Set<String> leftOnDisk = ConcurrentHashMap.newKeySet();
+
+    /** The heap that further entries may take. */
+    private long roomBytes;
+
+    private OpenedJournal(Storage.@Nullable Journal journal, long roomBytes) {
         this.journal = journal;
-        this.contentByTopic = contentByTopic;
+        this.roomBytes = roomBytes;
     }
 
     /**
@@ -47,38 +56,70 @@ public final class OpenedJournal {
     public static Mono<OpenedJournal> open(
             @Nullable Storage storage, NodeSettings settings, BooleanSupplier isCancelled) {
         NodeId node = settings.config().self();
+        long room =
+                Math.min(settings.heapBudget().maxBytes(), Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
         return storage == null
                 ? Mono.just(NONE)
                 : storage.open(settings.cluster(), node)
-                        .flatMap(journal -> readRecords(journal, node, settings.timers(), isCancelled)
+                        .flatMap(journal -> new OpenedJournal(journal, room)
+                                .readRecords(node, settings.timers(), isCancelled)
                                 .onErrorResume(failure ->
                                         journal.close().onErrorComplete().then(Mono.error(failure))));
     }
 
-    private static Mono<OpenedJournal> readRecords(
-            Storage.Journal journal, NodeId node, Scheduler clock, BooleanSupplier isCancelled) {
+    private Mono<OpenedJournal> readRecords(NodeId node, Scheduler clock, BooleanSupplier isCancelled) {
         return Mono.defer(() -> {
-            Map<String, JournalContent> topics = new ConcurrentHashMap<>();
             long[] lastLogMillis = {clock.now(TimeUnit.MILLISECONDS)};
-            return journal.records()
+            return Objects.requireNonNull(journal)
+                    .records()
                     .takeWhile(entry -> !isCancelled.getAsBoolean())
                     .doOnNext(entry -> {
                         long now = clock.now(TimeUnit.MILLISECONDS);
-                        topics.computeIfAbsent(entry.record().topic(), topic -> new JournalContent(topic, node))
-                                .applyRecord(entry, now);
+                        apply(entry, node, now);
                         if (now - lastLogMillis[0] >= PROGRESS_LOG_INTERVAL_MILLIS) {
                             lastLogMillis[0] = now;
-                            LOG.info("{} is reading its journal: {} keys so far", node.name(), countKeys(topics));
+                            LOG.info("{} is reading its journal: {} keys so far", node.name(), countKeys());
                         }
                     })
                     .then(Mono.fromSupplier(() -> {
                         if (!isCancelled.getAsBoolean()) {
-                            LOG.info("{} has read {} keys of {} topics", node.name(), countKeys(topics), topics.size());
+                            LOG.info(
+                                    "{} has read {} keys of {} topics",
+                                    node.name(),
+                                    countKeys(),
+                                    contentByTopic.size());
+                            if (!leftOnDisk.isEmpty()) {
+                                LOG.info(
+                                        "{} reads {} further topics when they are opened",
+                                        node.name(),
+                                        leftOnDisk.size());
+                            }
                         }
-                        topics.values().forEach(JournalContent::markLoaded);
-                        return new OpenedJournal(journal, topics);
+                        contentByTopic.values().forEach(JournalContent::markLoaded);
+                        return this;
                     }));
         });
+    }
+
+    private void apply(Storage.Entry entry, NodeId node, long nowMillis) {
+        String topic = entry.record().topic();
+        if (leftOnDisk.contains(topic)) {
+            return;
+        }
+        JournalContent content = contentByTopic.computeIfAbsent(topic, name -> new JournalContent(name, node));
+        roomBytes += content.heapBytes();
+        content.applyRecord(entry, nowMillis);
+        if (content.heapBytes() <= roomBytes) {
+            roomBytes -= content.heapBytes();
+        } else {
+            contentByTopic.remove(topic);
+            leftOnDisk.add(topic);
+        }
+    }
+
+    /** Returns the topics that did not fit into the heap. */
+    Set<String> leftOnDisk() {
+        return leftOnDisk;
     }
 
     /** Returns the open journal; null if the node has no storage. */
@@ -96,8 +137,8 @@ public final class OpenedJournal {
         return journal == null ? Mono.empty() : journal.close();
     }
 
-    private static int countKeys(Map<String, JournalContent> topics) {
-        return topics.values().stream()
+    private int countKeys() {
+        return contentByTopic.values().stream()
                 .mapToInt(content -> content.replica().size())
                 .sum();
     }

@@ -33,6 +33,9 @@ public final class StoredTopics {
 
     private static final long CACHE_MILLIS = 300_000;
 
+    /** Reading begins again so often after a failure. A record that is applied twice does no harm. */
+    private static final int READ_RETRIES = 2;
+
     private final Loop loop;
     private final Storage.Journal journal;
     private final Map<String, StoredTopic> topics = new ConcurrentHashMap<>();
@@ -49,15 +52,16 @@ public final class StoredTopics {
 
     /**
      * Takes over the topics that were read when the node started.
-     *
-     * @param restored the entries by topic. The map is emptied, so that it does not keep released entries in memory
+     * @param opened is emptied, so that it does not keep released entries in memory
      */
-    public StoredTopics(Loop loop, Storage.Journal journal, Map<String, JournalContent> restored) {
+    public StoredTopics(Loop loop, Storage.Journal journal, OpenedJournal opened) {
+        Map<String, JournalContent> restored = opened.contentByTopic();
         this.loop = loop;
         this.journal = journal;
         long now = loop.now();
         restored.forEach((topic, content) -> topics.put(topic, new StoredTopic(now, loop.id(), () -> content)));
         restored.clear();
+        opened.leftOnDisk().forEach(topic -> topics.put(topic, new StoredTopic(now, loop.id(), null)));
     }
 
     /** Schedules the release of the topics that were read at the start. */
@@ -86,11 +90,11 @@ public final class StoredTopics {
     private JournalContent readFromDisk(String topic, NodeId writer) {
         return new JournalContent(topic, writer)
                 .startLoading(
-                        journal.records(topic),
+                        journal.records(topic).retry(READ_RETRIES),
                         loop.clockMillis(),
                         failure -> LOG.warn(
                                 "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
-                                        + " others: {}",
+                                        + " others. Its records stay until the next start: {}",
                                 loop.id().name(),
                                 topic,
                                 GossipException.reasonOf(failure)));
@@ -151,11 +155,19 @@ public final class StoredTopics {
         return Collections.unmodifiableSet(new TreeSet<>(topics.keySet()));
     }
 
+    public int count() {
+        return topics.size();
+    }
+
     /** Deletes all records of a topic from the journal. */
     public Mono<Void> drop(String topic) {
         return Mono.defer(() -> {
-            topics.remove(topic);
-            return journal.forget(topic, Long.MAX_VALUE);
+            StoredTopic removed = topics.remove(topic);
+            return journal.forget(topic, Long.MAX_VALUE).doOnError(failure -> {
+                if (removed != null) {
+                    topics.putIfAbsent(topic, new StoredTopic(removed.cachedSinceMillis, removed.writer, null));
+                }
+            });
         });
     }
 }

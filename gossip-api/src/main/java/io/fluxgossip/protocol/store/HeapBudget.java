@@ -94,7 +94,7 @@ public final class HeapBudget {
         return new HeapBudget(Long.MAX_VALUE);
     }
 
-    long maxBytes() {
+    public long maxBytes() {
         return maxBytes;
     }
 

@@ -49,6 +49,17 @@ final class World implements AutoCloseable {
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
+    /** Time that each call to a hanging disk takes. */
+    private static final int HANG = 40_000;
+
+    private enum Disk {
+        FULL,
+        SLOW,
+        SOUND,
+        FAULTY,
+        HANGING
+    }
+
     final Plan plan;
     final SimulatedCluster cluster;
     final List<Checker> checkers = new ArrayList<>();
@@ -82,7 +93,11 @@ final class World implements AutoCloseable {
     private final Consumer<String> trace;
     private final Map<Integer, Instance> latest = new TreeMap<>();
     private final Map<Integer, MemoryStorage> disks = new HashMap<>();
-    private final Set<Integer> badDisks = new HashSet<>();
+    private final Map<Integer, Disk> diskStates = new HashMap<>();
+
+    /** The time until which calls that began on a hanging disk may still be waiting, by node. */
+    private final Map<Integer, Long> hangsUntil = new HashMap<>();
+
     private final Set<Integer> withAllTopics = new HashSet<>();
     private final Map<List<Integer>, Long> cutSince = new HashMap<>();
     private final List<Absence> absences = new ArrayList<>();
@@ -265,7 +280,7 @@ final class World implements AutoCloseable {
                 cluster.bandwidth(instance.name, 40_000 + 4_000L * step.amount());
             }
             case SET_CLOCK -> setClock(instance, step.amount());
-            case SET_DISK -> setDisk(instance.number, step.amount() % 3 == 0, step.amount() % 3 == 1 ? 200 : 0);
+            case SET_DISK -> setDisk(instance.number, Disk.values()[step.amount() % Disk.values().length]);
             case OPEN_TOPICS -> {
                 withAllTopics.add(instance.number);
                 checkers.forEach(checker -> checker.open(instance));
@@ -302,7 +317,11 @@ final class World implements AutoCloseable {
         if (number == 0) {
             return defaults.observer();
         }
-        NodeSpec spec = defaults.storage(disk(number));
+        NodeSpec spec = defaults.storage(
+                plan.has(Feature.DISK_FAULTS)
+                        ? new FaultyStorage(
+                                disk(number), () -> diskStates.get(number) == Disk.FAULTY, plan.seed() + starts)
+                        : disk(number));
         if (plan.has(Feature.FEW_LINKS)) {
             spec = spec.maxLinks(1 + plan.choose("links", 3));
         }
@@ -377,14 +396,23 @@ final class World implements AutoCloseable {
         return disks.computeIfAbsent(number, absent -> new MemoryStorage(plan.seed() + number));
     }
 
-    private void setDisk(int number, boolean isFull, int latency) {
-        disk(number).full(Step.nameOf(number), isFull);
+    private void setDisk(int number, Disk state) {
+        disk(number).full(Step.nameOf(number), state == Disk.FULL);
+        int latency = switch (state) {
+            case HANGING -> HANG;
+            case SLOW -> 200;
+            case FAULTY -> 20;
+            default -> 0;
+        };
         disk(number).latency(Step.nameOf(number), ofMillis(latency), cluster.scheduler());
-        if (isFull) {
-            badDisks.add(number);
-        } else {
-            badDisks.remove(number);
+        if (diskStates.put(number, state) == Disk.HANGING) {
+            hangsUntil.put(number, now() + HANG);
         }
+    }
+
+    private boolean hasBadDisk(int number) {
+        Disk state = diskStates.getOrDefault(number, Disk.SOUND);
+        return (state != Disk.SOUND && state != Disk.SLOW) || now() <= hangsUntil.getOrDefault(number, NEVER);
     }
 
     private void setClock(Instance instance, long ahead) {
@@ -440,7 +468,7 @@ final class World implements AutoCloseable {
         log("the faults end");
         phase = Storm.Phase.RECOVERY;
         heal();
-        latest.keySet().forEach(number -> setDisk(number, false, 0));
+        latest.keySet().forEach(number -> setDisk(number, Disk.SOUND));
         instances().forEach(instance -> setClock(instance, 0));
         advanceUntil(() -> instances().stream().noneMatch(one -> one.isLeaving || isPaused(one)), 200_000);
         for (int number = 1; number <= plan.members(); number++) {
@@ -487,7 +515,7 @@ final class World implements AutoCloseable {
             absences.add(new Absence(goesOn ? absences.remove(absences.size() - 1).from : now, now + CATCH_UP));
         }
         for (Instance member : members) {
-            if (isPaused(member) || badDisks.contains(member.number)) {
+            if (isPaused(member) || hasBadDisk(member.number)) {
                 member.diskStalledAt = now;
             }
             boolean listsTheGone = member.listedSince.size() >= members.size();

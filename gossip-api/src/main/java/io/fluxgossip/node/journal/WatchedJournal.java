@@ -1,0 +1,84 @@
+package io.fluxgossip.node.journal;
+
+import io.fluxgossip.model.StorageException;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.storage.Storage;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Passes calls to a journal, and notices when it hangs. An exception that a call throws becomes its error. */
+public final class WatchedJournal implements Storage.Journal {
+
+    /** Time without the end of any call, while one is waiting, after which the storage counts as failing. */
+    static final Duration HANG = Duration.ofSeconds(30);
+
+    private final Storage.Journal journal;
+    private final Loop loop;
+    private final AtomicInteger openCalls = new AtomicInteger();
+    private volatile long progressMillis;
+
+    public WatchedJournal(Storage.Journal journal, Loop loop) {
+        this.journal = journal;
+        this.loop = loop;
+    }
+
+    boolean isHung() {
+        return openCalls.get() > 0 && loop.now() - progressMillis >= HANG.toMillis();
+    }
+
+    static StorageException hangError() {
+        return new StorageException("the storage has not answered for " + HANG.toSeconds() + " s");
+    }
+
+    /** Waits for work with this journal, and fails if that hangs. The work then goes on without the caller. */
+    public Mono<Void> unlessHung(Mono<Void> work) {
+        Mono<Void> hang = Mono.defer(() -> Mono.delay(Duration.ofSeconds(1), loop.timers())
+                .repeat(() -> !isHung())
+                .then(Mono.error(WatchedJournal::hangError)));
+        return work.cache().or(hang.onErrorResume(RejectedExecutionException.class, noTimers -> Mono.never()));
+    }
+
+    private <T> Flux<T> watched(Supplier<? extends Publisher<T>> call) {
+        return Flux.<T>defer(call)
+                .doFirst(this::onCall)
+                .doOnEach(signal -> progressMillis = loop.now())
+                .doFinally(end -> openCalls.decrementAndGet());
+    }
+
+    private void onCall() {
+        if (openCalls.get() == 0) {
+            progressMillis = loop.now();
+        }
+        openCalls.incrementAndGet();
+    }
+
+    @Override
+    public Flux<Storage.Entry> records() {
+        return watched(journal::records);
+    }
+
+    @Override
+    public Flux<Storage.Entry> records(String topic) {
+        return watched(() -> journal.records(topic));
+    }
+
+    @Override
+    public Mono<Integer> append(Storage.JournalRecord record, boolean forced) {
+        return watched(() -> journal.append(record, forced)).singleOrEmpty();
+    }
+
+    @Override
+    public Mono<Void> forget(String topic, long olderThan) {
+        return watched(() -> journal.forget(topic, olderThan)).then();
+    }
+
+    @Override
+    public Mono<Void> close() {
+        return watched(journal::close).then();
+    }
+}

@@ -1,0 +1,189 @@
+package io.fluxgossip.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Fsync;
+import io.fluxgossip.model.StorageException;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.storage.Storage;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** No failed or hanging call of a storage costs stored data, and a start needs no room for all stored topics. */
+class StorageFaultsTest {
+
+    private static final TopicSpec<String, String> SPEC =
+            TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite());
+
+    private final MemoryStorage disk = new MemoryStorage(1);
+    private UnaryOperator<Mono<Void>> deletions = UnaryOperator.identity();
+    private UnaryOperator<Flux<Storage.Entry>> readings = UnaryOperator.identity();
+    private final SimulatedCluster cluster = SimulatedCluster.of(
+            1, 1, node -> node.storage((name, id) -> disk.open(name, id).map(Changed::new)));
+
+    private final class Changed implements Storage.Journal {
+        private final Storage.Journal real;
+
+        Changed(Storage.Journal real) {
+            this.real = real;
+        }
+
+        @Override
+        public Flux<Storage.Entry> records() {
+            return real.records();
+        }
+
+        @Override
+        public Flux<Storage.Entry> records(String topic) {
+            return readings.apply(real.records(topic));
+        }
+
+        @Override
+        public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
+            return real.append(next, forced);
+        }
+
+        @Override
+        public Mono<Void> forget(String topic, long olderThan) {
+            return deletions.apply(real.forget(topic, olderThan));
+        }
+
+        @Override
+        public Mono<Void> close() {
+            return real.close();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private Topic<String, String> filled(TopicSpec<String, String> spec) {
+        Topic<String, String> topic = cluster.node("n1").topic(spec);
+        IntStream.range(0, 100)
+                .forEach(key -> topic.put("key" + key, "v".repeat(1_000)).subscribe());
+        cluster.advance(Duration.ofSeconds(2));
+        return topic;
+    }
+
+    private void writeEnoughForARewrite(Topic<String, String> topic) {
+        for (int i = 0; i < 400; i++) {
+            topic.put("key0", "x".repeat(20_000)).subscribe();
+            cluster.advance(Duration.ofMillis(1));
+        }
+    }
+
+    private GossipNode crashAndRestart(UnaryOperator<NodeSpec> settings) {
+        disk.crash("n1");
+        cluster.crash("n1");
+        return cluster.restart("n1", settings);
+    }
+
+    private Health.State state() {
+        return cluster.node("n1").currentHealth().state();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void failedDeletionLosesNothingAndIsRepeated(int secondsUntilCrash) {
+        Topic<String, String> topic = filled(SPEC);
+        disk.latency("n1", Duration.ofMillis(2), cluster.scheduler());
+        deletions = call -> {
+            deletions = UnaryOperator.identity();
+            return Mono.delay(Duration.ofMillis(2), cluster.scheduler())
+                    .then(Mono.error(new StorageException("I/O error")));
+        };
+
+        writeEnoughForARewrite(topic);
+        cluster.advance(Duration.ofSeconds(secondsUntilCrash));
+
+        assertThat(state()).isEqualTo(secondsUntilCrash < 5 ? Health.State.DEGRADED : Health.State.UP);
+        assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
+    }
+
+    @Test
+    void topicThatCouldNotBeReadIsNotRewritten() {
+        filled(SPEC);
+        crashAndRestart(node -> node);
+        cluster.advance(Duration.ofMinutes(6));
+        readings = records -> records.take(1).concatWith(Mono.error(new StorageException("I/O error")));
+
+        writeEnoughForARewrite(cluster.node("n1").topic(SPEC));
+
+        assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hangingDiskCountsAsFailingUntilItAnswers(boolean isEachWrite) {
+        TopicSpec<String, String> spec = isEachWrite ? SPEC : SPEC.durable();
+        Topic<String, String> topic = filled(spec);
+        disk.latency("n1", Duration.ofSeconds(60), cluster.scheduler());
+        List<CompletableFuture<Version>> writes = new ArrayList<>();
+        for (int second = 0; second < 34; second++) {
+            writes.add(topic.put("new" + second, "v").toFuture());
+            cluster.advance(Duration.ofSeconds(1));
+        }
+        assertThat(writes).allMatch(write -> write.isDone() && write.isCompletedExceptionally() == isEachWrite);
+        assertThat(state()).isEqualTo(Health.State.DEGRADED);
+
+        disk.latency("n1", Duration.ZERO, cluster.scheduler());
+        cluster.advance(Duration.ofSeconds(30));
+
+        assertThat(state()).isEqualTo(Health.State.UP);
+        assertThat(crashAndRestart(node -> node).topic(spec).size()).isEqualTo(134);
+    }
+
+    @Test
+    void nodeWithAHangingDiskCloses() {
+        Topic<String, String> topic = filled(SPEC.durable());
+        disk.latency("n1", Duration.ofHours(1), cluster.scheduler());
+        topic.put("last", "v").subscribe();
+
+        assertThat(cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone))
+                .isLessThan(Duration.ofSeconds(35));
+    }
+
+    @Test
+    void topicsBeyondTheHeapAreReadWhenTheyAreOpened() {
+        List<TopicSpec<String, String>> rooms = IntStream.range(0, 10)
+                .mapToObj(i ->
+                        TopicSpec.of("room" + i, Codec.utf8(), Codec.utf8()).durable())
+                .toList();
+        rooms.forEach(this::filled);
+        AtomicInteger lateReadings = new AtomicInteger();
+        readings = records -> records.doFirst(lateReadings::incrementAndGet)
+                .delaySubscription(Duration.ofSeconds(1), cluster.scheduler());
+
+        GossipNode node = crashAndRestart(settings -> settings.heapBudget(400_000));
+
+        assertThat(node.storedTopics()).hasSize(10);
+        for (TopicSpec<String, String> room : rooms) {
+            Topic<String, String> topic = node.topic(room);
+            cluster.runUntil(topic.ready().toFuture()::isDone);
+            assertThat(topic.size()).isEqualTo(100);
+            cluster.runUntil(topic.leave().toFuture()::isDone);
+        }
+        assertThat(lateReadings).hasValue(7);
+    }
+}

@@ -1,0 +1,46 @@
+package io.fluxgossip.mvstore;
+
+import java.util.Comparator;
+import java.util.List;
+import org.h2.mvstore.MVMap;
+import org.h2.mvstore.MVStore;
+import org.h2.mvstore.type.ByteArrayDataType;
+import org.h2.mvstore.type.LongDataType;
+
+/** One generation of a topic in a store: a map of records, numbered from 0. */
+record Generation(String topic, long number) {
+
+    private static final String PREFIX = "records/";
+
+    /** Returns the generations of a store, topic by topic, the oldest first. */
+    static List<Generation> allOf(MVStore store) {
+        return store.getMapNames().stream()
+                .filter(name -> name.startsWith(PREFIX))
+                .map(name -> name.substring(PREFIX.length()).split("/", 2))
+                .map(parts -> new Generation(parts[1], Long.parseLong(parts[0])))
+                .sorted(Comparator.comparing(Generation::topic).thenComparingLong(Generation::number))
+                .toList();
+    }
+
+    static List<Generation> allOf(MVStore store, String topic) {
+        return allOf(store).stream()
+                .filter(generation -> generation.topic.equals(topic))
+                .toList();
+    }
+
+    static long countRecords(MVStore store) {
+        return allOf(store).stream()
+                .mapToLong(generation -> generation.recordsIn(store).sizeAsLong())
+                .sum();
+    }
+
+    String mapName() {
+        return PREFIX + number + "/" + topic;
+    }
+
+    MVMap<Long, byte[]> recordsIn(MVStore store) {
+        return store.openMap(
+                mapName(),
+                new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(ByteArrayDataType.INSTANCE));
+    }
+}
