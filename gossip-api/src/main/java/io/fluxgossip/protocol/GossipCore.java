@@ -350,12 +350,12 @@ public final class GossipCore {
         return end.process(now, () -> {
             beginToLeave();
             parts.membership.leave();
-            parts.pushScheduler.onLeft();
         });
     }
 
     private void beginToLeave() {
         parts.membership.beginToLeave();
+        parts.pushScheduler.onLeaving();
         parts.links.up().forEach(parts.syncs::compareAllTopics);
     }
 

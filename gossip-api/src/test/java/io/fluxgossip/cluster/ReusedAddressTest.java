@@ -44,7 +44,7 @@ class ReusedAddressTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 30, 300})
+    @ValueSource(ints = {0, 3, 30, 300})
     void strangerFromAnotherClusterStaysApart(int secondsLater) {
         assertThat(membersAfterReuse(secondsLater, "staging-2", Seeds.fixed(staging.address())))
                 .isEmpty();

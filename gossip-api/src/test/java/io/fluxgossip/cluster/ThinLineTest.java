@@ -3,6 +3,7 @@ package io.fluxgossip.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Ack;
+import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
@@ -11,6 +12,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestResponse;
@@ -21,12 +23,14 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -299,5 +303,30 @@ class ThinLineTest {
         cluster.advance(Duration.ofSeconds(15));
         assertThat(cluster.nodes())
                 .allMatch(node -> node.currentHealth().reasons().isEmpty());
+    }
+
+    @Test
+    void treeRepairsLostPushesOfLargeValuesQuickly() {
+        TopicSpec<String, byte[]> spec = spec("t", "sync").dissemination(Dissemination.tree());
+        Topic<String, byte[]> writer = start(12, spec);
+        List<Long> delays = new ArrayList<>();
+        cluster.topics(spec)
+                .forEach(topic -> topic.changes().subscribe(change -> {
+                    if (change instanceof Change.Put<String, byte[]> put) {
+                        delays.add(cluster.time().toMillis() - Long.parseLong(put.key()));
+                    }
+                }));
+        cluster.latency(Duration.ofMillis(5)).loss(0.05);
+
+        for (int i = 0; i < 1_000; i++) {
+            writer.put(Long.toString(cluster.time().toMillis()), new byte[9_000])
+                    .subscribe();
+            cluster.advance(Duration.ofMillis(20));
+        }
+        cluster.advance(Duration.ofSeconds(5));
+
+        Collections.sort(delays);
+        assertThat(delays).hasSize(12_000);
+        assertThat(delays.get(12_000 * 99 / 100)).isLessThan(700);
     }
 }

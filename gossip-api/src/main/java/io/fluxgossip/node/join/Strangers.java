@@ -2,6 +2,7 @@ package io.fluxgossip.node.join;
 
 import io.fluxgossip.Member;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Dialer;
 import io.fluxgossip.node.member.Members;
@@ -19,15 +20,20 @@ import java.util.zip.CRC32;
 /**
  * Keeps two clusters with the same name apart when a node of one gets the address of a crashed member of the other.
  *
- * <p>A node goes on dialling a member that it has lost, since that may only be cut off. Its hello then has a
- * <i>search</i>: checksums of the dialled addresses, and of the names and runs of its members. The node at such an
- * address refuses the connection, unless it has a known name, shares a member with the caller, or has neither members
- * nor seeds. The addresses of seeds are never part of a search. Safe from any thread.
+ * <p>A node goes on dialling a member that it has lost, since that may only be cut off. While it dials any member, its
+ * hello has a <i>search</i>: checksums of the dialled addresses, and of the names and runs of its members. The node at
+ * such an address refuses the connection, unless it has a known name, shares a member with the caller, or has neither
+ * members nor seeds. The addresses of seeds are never part of a search. Safe from any thread.
  */
 public final class Strangers {
 
     /** Largest number of addresses, and of members, in a search. So it takes at most 1.5 kB of a hello. */
     private static final int MAX_LISTED = 128;
+
+    /**
+     * Number of further members in the search of an ordinary dial. One that is refused in error is repeated with all.
+     */
+    private static final int FEW_LISTED = 4;
 
     private final NodeId self;
     private final Members members;
@@ -41,27 +47,31 @@ public final class Strangers {
         this.seeds = seeds;
     }
 
-    /** Returns the search for the hello of a node that uses this dialer; empty if it is dialling no lost member. */
+    /** Returns the search for the hello of a node that uses this dialer; empty if it is dialling no member. */
     public Bytes search(Dialer dialer) {
-        List<Member> lost = members.lost();
-        if (lost.isEmpty()) {
+        Set<String> dialled = dialer.addressesInProgress();
+        if (dialled.isEmpty()) {
             return Bytes.EMPTY;
         }
-        Set<String> dialled = dialer.addressesInProgress();
-        List<Member> sought = lost.stream()
+        List<Member> sought = Stream.concat(
+                        members.all().stream().filter(member -> member.state() != MemberStatus.LEFT),
+                        members.forgotten().stream())
                 .filter(member -> dialled.contains(member.address()) && !seeds.isSeed(member, dialer))
                 .limit(MAX_LISTED)
                 .toList();
         if (sought.isEmpty()) {
             return Bytes.EMPTY;
         }
+        int listed = sought.stream().allMatch(Member::isPresent)
+                ? Math.min(MAX_LISTED, sought.size() + FEW_LISTED)
+                : MAX_LISTED;
         Stream<NodeId> known = Stream.concat(
                 Stream.of(self),
                 Stream.of(sought, members.present(), members.all())
                         .flatMap(Collection::stream)
                         .map(Member::id)
                         .distinct()
-                        .limit(MAX_LISTED));
+                        .limit(listed));
         List<Integer> checksums = Stream.concat(
                         sought.stream().map(member -> ofAddress(member.address())),
                         known.flatMap(id -> Stream.of(ofName(id), ofRun(id))))

@@ -18,7 +18,6 @@ import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.protocol.table.TrieSnapshot;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -171,15 +170,9 @@ public final class Members {
         return List.copyOf(forgotten.keySet());
     }
 
-    /** Returns the members that are suspected, have failed, or were forgotten after a failure. */
-    public List<Member> lost() {
-        List<Member> lost = new ArrayList<>(forgotten.values());
-        if (census.suspected() + census.failed() > 0) {
-            members.values().stream()
-                    .filter(member -> member.state() == MemberStatus.SUSPECTED || member.state() == MemberStatus.FAILED)
-                    .forEach(lost::add);
-        }
-        return lost;
+    /** Returns the members that were forgotten after a failure, without their tags. */
+    public List<Member> forgotten() {
+        return List.copyOf(forgotten.values());
     }
 
     /** Returns the members that are alive or suspected; see {@link GossipNode#currentMembers}. */

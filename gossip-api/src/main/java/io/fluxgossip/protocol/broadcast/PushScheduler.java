@@ -57,7 +57,7 @@ public final class PushScheduler {
     private final OutgoingNotices notices;
     private final TrailingAnnouncements trailing;
 
-    private boolean hasLeft;
+    private boolean isLeaving;
 
     public PushScheduler(
             CoreContext context,
@@ -308,7 +308,7 @@ public final class PushScheduler {
             boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark
                     && context.role().sends(context.self(), origin);
             if (isPeerBehind && queue.isWorthSending(topic.name(), origin, peerWatermark)) {
-                if (isOffered) {
+                if (isOffered && !mustPush(topic, origin)) {
                     queue.announce(topic.name(), origin, Purpose.OFFER);
                 } else if (!queue.isWorkingOff(topic.name(), origin)) {
                     queue.lower(topic.name(), origin, peerWatermark);
@@ -328,18 +328,22 @@ public final class PushScheduler {
         sendLacking(link, topic, skipRecent ? topic.missingUpdates().withoutRecent(lacking) : lacking);
     }
 
-    /** A node that has left cannot serve a request, and an observer may end at any time. */
+    /** An observer may end before it has served a request. */
     private boolean mayOffer(NodeId peer, OpenTopic topic) {
         return topic.mayPull()
                 && context.config().pulls()
                 && !context.isObserver()
-                && !hasLeft
                 && nodes.capabilitiesOf(peer).offers();
     }
 
-    /** Records that this node has told the members that it has left. */
-    public void onLeft() {
-        hasLeft = true;
+    /** A node that leaves pushes the writes that only it may hold, since that is faster than a fetch. */
+    private boolean mustPush(OpenTopic topic, NodeId origin) {
+        return isLeaving
+                && (origin.life().equals(context.self()) || !topic.recipients().contains(origin.life()));
+    }
+
+    public void onLeaving() {
+        isLeaving = true;
     }
 
     // Connections

@@ -132,7 +132,7 @@ final class PushTree extends Strategy {
         long watermark = topic.replica().watermark(origin);
         boolean isAnnouncedNow = !lazyPeers.isEmpty() && announceOrCollect(origin);
         // Until the tree is pruned, a node receives each update from all its neighbours.
-        boolean isTooLargeToRisk = changes == 1 && exceedsOnePush(origin, watermark);
+        boolean isTooLargeToRisk = lazyPeers.isEmpty() && changes == 1 && exceedsOnePush(origin, watermark);
         for (NodeId peer : receivers) {
             long cursor = source.cursorFor(peer, oldWatermark);
             if (lazyPeers.contains(peer)) {

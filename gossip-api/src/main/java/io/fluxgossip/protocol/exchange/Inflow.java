@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What is arriving over one connection while it is <i>busy</i>: its messages are bulk, or arrive in parts. Writes that
+ * What is arriving over one connection while it is <i>busy</i>: its messages arrive in parts. Writes that
  * are missing may then wait behind others. {@link Sources} has an inflow for each busy connection.
  */
 final class Inflow {
@@ -68,7 +68,7 @@ final class Inflow {
         lastBulkMillis = nowMillis;
     }
 
-    /** Returns when bulk or a part of a message has last arrived. */
+    /** Returns when a part of a message has last arrived. */
     long activeMillis() {
         return activeMillis;
     }
@@ -85,7 +85,6 @@ final class Inflow {
             long upTo = delta.runs().stream().mapToLong(Run::upTo).max().orElse(0);
             reached.values().removeIf(old -> nowMillis - old.arrivalMillis >= TOPIC_PAUSE_MILLIS);
             reached.put(topic, new Reached(nowMillis, upTo >> Version.COUNTER_BITS));
-            activeMillis = nowMillis;
         }
         isInMessage = false;
         hasPushed |= isPush;

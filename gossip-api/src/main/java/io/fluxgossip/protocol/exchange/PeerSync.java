@@ -585,10 +585,10 @@ public final class PeerSync implements Conversation {
         }
     }
 
-    /** Returns whether a topic is being streamed, and no piece has arrived for as long as an exchange may take. */
-    boolean hasStalled(String topic) {
+    /** Returns whether a topic is being streamed, and no piece has arrived for this time. */
+    boolean hasStalled(String topic, long millis) {
         return streams().hasStateStream(topic)
-                && context.nowMillis() - streams().progressMillis() >= timeoutMillis;
+                && context.nowMillis() - streams().progressMillis() >= millis;
     }
 
     /** Returns whether bulk of a topic is arriving from any peer, so that a comparison must not bring entries. */

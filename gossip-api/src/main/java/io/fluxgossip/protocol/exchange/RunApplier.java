@@ -4,7 +4,6 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.broadcast.PullRequests;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.broadcast.RunSource;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -41,7 +40,7 @@ public final class RunApplier {
     private final HybridClock clock;
     private final Membership membership;
     private final PushScheduler pushScheduler;
-    private final PullRequests pulls;
+    private final PeerSyncs pulls;
 
     /** Updates of the built-in topic of modes, until {@link #takeModeUpdates} removes them. */
     private final SmallList<Update> modeUpdates = new SmallList<>();
@@ -61,7 +60,7 @@ public final class RunApplier {
             HybridClock clock,
             Membership membership,
             PushScheduler pushScheduler,
-            PullRequests pulls) {
+            PeerSyncs pulls) {
         this.context = context;
         this.clock = clock;
         this.membership = membership;
@@ -93,8 +92,8 @@ public final class RunApplier {
                 .roleOf(peer)
                 .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
         topic.room().makeRoomFor(runs);
-        boolean isFetched = coverage != Coverage.PUSHED && context.config().pulls();
-        boolean isFetchedBulk = isFetched && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
+        boolean isBulk = coverage != Coverage.PUSHED && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
+
         for (int i = 0; i < runs.size(); i++) {
             Run received = runs.get(i);
             Run run = received.hasLeases() ? topic.withLeasesChecked(received) : received;
@@ -113,9 +112,7 @@ public final class RunApplier {
             if (isConnected && !outcome.purgedWrites().isEmpty() && !context.isObserver()) {
                 notifyOfPurged(peer, topic, run.origin(), outcome.purgedWrites());
             }
-            boolean isCatchUp = isFetchedBulk
-                    || (isFetched && !topic.missingUpdates().isRecent(run.upTo()) && outcome.watermarkBefore() == 0)
-                    || hasClosedGapBeforeBulk(topic, run, outcome);
+            boolean isCatchUp = coverage != Coverage.PUSHED && isCatchUp(topic, run, outcome, isBulk);
             pushScheduler.onSegmentReceived(
                     topic,
                     run.origin(),
@@ -137,12 +134,24 @@ public final class RunApplier {
         return duplicates;
     }
 
-    private boolean hasClosedGapBeforeBulk(OpenTopic topic, Run run, MergeResult outcome) {
-        return outcome.watermarkAfter() > Math.max(run.upTo(), outcome.watermarkBefore())
-                && context.config().pulls()
-                && topic.replica()
+    /**
+     * Returns whether the neighbours probably hold a fetched segment: it is the old beginning of a history, or bulk
+     * that is old or has come over a full line. The repair of a recent loss is needed further down too.
+     */
+    private boolean isCatchUp(OpenTopic topic, Run run, MergeResult outcome, boolean isBulk) {
+        boolean isOld = !topic.missingUpdates()
+                .isRecent(
+                        run.entries().isEmpty()
+                                ? run.upTo()
+                                : run.entries().get(0).timestamp());
+        if (!context.config().pulls() || !(isOld || pulls.sources().isAnyConnectionBusy())) {
+            return false;
+        }
+        return outcome.watermarkBefore() == 0
+                || isBulk
+                || topic.replica()
                         .deltaBuilder()
-                        .hasBytesAfter(Digest.of(run.origin(), run.upTo()), PushQueue.BULK_BYTES);
+                        .hasBytesAfter(Digest.of(run.origin(), outcome.watermarkBefore()), PushQueue.BULK_BYTES);
     }
 
     /**

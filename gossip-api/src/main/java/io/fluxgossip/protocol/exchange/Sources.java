@@ -48,6 +48,9 @@ public final class Sources {
 
     private static final long MAX_PAUSE_MILLIS = 2_000;
 
+    /** Time without bytes, in addition to a round trip, after which another peer may take over a stream. */
+    private static final long STALL_MILLIS = 1_000;
+
     /** A source is avoided if another one is this many times as fast. */
     private static final int MUCH_FASTER = 4;
 
@@ -113,12 +116,14 @@ public final class Sources {
     /** Returns whether {@link #claim} would succeed. */
     boolean isAvailableTo(String topic, PeerSync sync) {
         PeerSync source = fetched.get(topic);
-        return source == null || source.equals(sync) || !isAdvancing(source, topic);
+        return source == null
+                || source.equals(sync)
+                || !isAdvancing(source, topic, STALL_MILLIS + source.usualAnswerMillis());
     }
 
-    private boolean isAdvancing(PeerSync source, String topic) {
+    private boolean isAdvancing(PeerSync source, String topic, long patienceMillis) {
         Inflow inflow = inflowOf(source);
-        return inflow == null ? !source.hasStalled(topic) : !inflow.isSlow(context.nowMillis());
+        return inflow == null ? !source.hasStalled(topic, patienceMillis) : !inflow.isSlow(context.nowMillis());
     }
 
     boolean isSource(String topic, PeerSync sync) {
@@ -148,7 +153,9 @@ public final class Sources {
     /** Returns whether a stream or an answer is about to bring the next writes of a history. */
     boolean isBeingFetched(HistoryId history) {
         PeerSync source = fetched.get(history.topic());
-        if (source != null && source.streams().includes(history) && isAdvancing(source, history.topic())) {
+        if (source != null
+                && source.streams().includes(history)
+                && isAdvancing(source, history.topic(), source.usualAnswerMillis())) {
             return true;
         }
         for (PeerSync sync : asked) {
@@ -206,7 +213,7 @@ public final class Sources {
 
     /** Records received entries, and returns the inflow of their connection if that is busy. */
     private @Nullable Inflow onEntries(PeerSync sync, String topic, Delta delta, int bytes, boolean isPush) {
-        Inflow inflow = bytes >= PushQueue.BULK_BYTES ? busy(sync) : inflowOf(sync);
+        Inflow inflow = inflowOf(sync);
         if (inflow != null) {
             inflow.onEntries(topic, delta, bytes, isPush, context.nowMillis());
         }
@@ -269,6 +276,9 @@ public final class Sources {
 
     /** Records a push before it is applied, and returns whether it repeats bulk that another peer is pushing. */
     boolean onPush(PeerSync sync, OpenTopic topic, Delta delta) {
+        if (inflows.isEmpty()) {
+            return false;
+        }
         int bytes = WireSize.delta(delta);
         Inflow inflow = onEntries(sync, topic.name(), delta, bytes, /* isPush= */ true);
         if (inflow == null || !nodes.capabilitiesOf(sync.peer()).offers()) {

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param protocol version of the protocol, 1 or more; nodes whose versions differ by more than 1 refuse each other
  * @param speaker the member state of the sending node, as reported by that node itself
  * @param maxMessageBytes size of the largest message that the sending node accepts; 0 if it states no limit
- * @param search empty, unless the sender is dialling the addresses of members that it has lost: then hashes of these
+ * @param search empty, unless the sender is dialling the addresses of members: then hashes of these
  *     addresses and of its members, by which a node of another cluster at such an address knows that it is not meant
  */
 public record Hello(String cluster, int protocol, MemberState speaker, int maxMessageBytes, Bytes search) {
