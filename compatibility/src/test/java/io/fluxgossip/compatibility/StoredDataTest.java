@@ -100,9 +100,7 @@ class StoredDataTest {
         Path recording = directory.resolve("recording.jsonl");
         succeed("-cp", jar, DATA.resolve("WriteData.java").toString(), directory.toString());
         succeed("-jar", jar, "demo", "--once", "--record", recording.toString());
-        String dump = succeed("-jar", jar, "store", "--dump", store.toString()).stream()
-                .filter(line -> line.startsWith("{"))
-                .collect(Collectors.joining("\n"));
+        String dump = dump(jar, store);
 
         assertThat(List.of(read("n1"), read("n2"))).containsOnly(written());
         Files.delete(store);
@@ -110,6 +108,30 @@ class StoredDataTest {
         assertThat(succeed("-jar", Build.COMMAND_LINE.toString(), "replay", recording.toString()))
                 .isNotEmpty()
                 .hasSameSizeAs(succeed("-jar", jar, "replay", recording.toString()));
+    }
+
+    /** An update can be rolled back. */
+    @ParameterizedTest
+    @MethodSource(Baseline.EACH)
+    @NeedsBaselines
+    @Tag("api-and-data")
+    void storeOfThisBuildIsReadCompletelyByEachBaseline(Baseline baseline) throws IOException {
+        String jar = Build.COMMAND_LINE.toString();
+        Path store = directory.resolve("n1.mv");
+        succeed("-cp", jar, DATA.resolve("WriteData.java").toString(), directory.toString());
+        String expected = dump(jar, store);
+
+        String dump = dump(baseline.file("gossip.jar").toString(), store);
+
+        assertThat(dump).hasLineCount((int) expected.lines().count());
+        Files.delete(store);
+        assertRestored(dump);
+    }
+
+    private static String dump(String jar, Path store) {
+        return succeed("-jar", jar, "store", "--dump", store.toString()).stream()
+                .filter(line -> line.startsWith("{"))
+                .collect(Collectors.joining("\n"));
     }
 
     private static List<String> succeed(String... arguments) {

@@ -222,7 +222,9 @@ final class DurableTopics {
         assert loop.isWithin();
         if (hasFoundCluster && !outdated.isEmpty()) {
             LOG.warn(
-                    "{} has joined a running cluster with topics that it stored longer than tombstoneTtl ago: {}. Values that were deleted since may return on all members. Remove such a volume before the node starts, unless it is the last copy",
+                    "{} has joined a running cluster with topics that it stored longer than tombstoneTtl ago: {}."
+                            + " Values that were deleted since may return on all members. Remove such a volume before"
+                            + " the node starts, unless it is the last copy",
                     loop.id().name(),
                     outdated);
         }

@@ -11,7 +11,6 @@ import com.tngtech.archunit.lang.ArchRule;
 /** The simulator runs the protocol core, without the node around it. */
 @AnalyzeClasses(packagesOf = Simulation.class, importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("slow")
-@ArchTag("slow")
 class ArchitectureTest {
 
     @ArchTest

@@ -13,7 +13,7 @@ import java.util.function.LongFunction;
  * Scenarios in which the youngest node has a line of limited bandwidth, and the oldest one writes values of 1 kB. The
  * figures are those of the node behind the line.
  */
-final class ThinLine {
+public final class ThinLine {
 
     private static final int VALUE_BYTES = 1_000;
 
@@ -131,7 +131,7 @@ final class ThinLine {
     }
 
     /** Returns the staleness in seconds among three nodes, while 500 keys change at this share of 2 Mbit/s. */
-    static double stalenessAt(Mode mode, double load) {
+    public static double stalenessAt(Mode mode, double load) {
         try (MeteredCluster cluster = new MeteredCluster(3, 1, Cuts.BREAKING)) {
             ThinLine line = new ThinLine(cluster, mode, 2 * MEGABIT, 100);
             line.changeKeys(30, load);

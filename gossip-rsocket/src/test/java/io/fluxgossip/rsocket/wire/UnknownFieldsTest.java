@@ -130,7 +130,8 @@ class UnknownFieldsTest {
     private static byte[] encoded(Message message, FieldDescriptor field, Object element, SplittableRandom random)
             throws IOException {
         if (!(element instanceof Message nested)) {
-            return message.newBuilderForType().setField(field, element).build().toByteArray();
+            Object content = field.isRepeated() && !field.isPacked() ? List.of(element) : element;
+            return message.newBuilderForType().setField(field, content).build().toByteArray();
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);

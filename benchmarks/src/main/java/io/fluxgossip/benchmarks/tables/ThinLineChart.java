@@ -1,6 +1,7 @@
-package io.fluxgossip.benchmarks.ledger;
+package io.fluxgossip.benchmarks.tables;
 
 import io.fluxgossip.benchmarks.charts.LogChart;
+import io.fluxgossip.benchmarks.ledger.ThinLine;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class ThinLineChart {
         return LogChart.logLog("Offered load, % of the line", "Staleness, s")
                 .line("sync()", "#2f81f7", curve(Mode.sync(), progress))
                 .line("sync(1 s)", "#3fa34d", curve(Mode.sync(Duration.ofSeconds(1)), progress))
-                .line("async(1 s)", "#d9822b", curve(Scenarios.ASYNC, progress))
+                .line("async(1 s)", "#d9822b", curve(Mode.async(Duration.ofSeconds(1)), progress))
                 .dotted("adaptive(1 s)", "#a371f7", curve(Mode.adaptive(Duration.ofSeconds(1)), progress))
                 .svg();
     }
