@@ -151,6 +151,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public boolean isObserver() {
+        return engine.isObserver();
+    }
+
+    @Override
     public void checkConsistency() {
         engine.checkConsistency();
     }
@@ -348,6 +353,12 @@ final class LocalNode implements GossipNode, SharedTopics {
         @Override
         public void onNewWork(String name) {
             engine.meters().registerWork(name, LocalNode.this);
+        }
+
+        @Override
+        public void onEndedWork(String name, TopicSpec<?, ?> topic) {
+            engine.meters().unregisterWork(name);
+            engine.topics().closeUnused(topic);
         }
 
         @Override

@@ -312,6 +312,18 @@ public final class LocalTopics {
         }
     }
 
+    /** Closes a topic without a handover. It stays open if this process could not open it again. */
+    void closeUnused(TopicSpec<?, ?> spec) {
+        LocalTopic<?, ?> topic = topics.get(spec.name());
+        try {
+            if (topic != null && topic.spec().equals(spec)) {
+                closeTopic(spec.name());
+            }
+        } catch (IllegalStateException lastOpening) {
+            LOG.debug("topic '" + spec.name() + "' stays open", lastOpening);
+        }
+    }
+
     /** Completes when the selected topics are ready; see {@link GossipNode#ready}. */
     Mono<Void> ready(Predicate<String> names) {
         return forEach(names, LocalTopic::ready);
@@ -346,6 +358,10 @@ public final class LocalTopics {
         if (topic != null) {
             action.accept(topic);
         }
+    }
+
+    void onMembersChanged() {
+        topics.values().forEach(LocalTopic::requestCleanup);
     }
 
     /** Releases the heap budget of all topics and fails the calls that wait for them, because the node is closed. */

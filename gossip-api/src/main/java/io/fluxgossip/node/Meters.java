@@ -134,6 +134,13 @@ final class Meters implements Transport.Traffic {
                 running -> running.runningWork().getOrDefault(name, 0));
     }
 
+    void unregisterWork(String name) {
+        remove(registered.stream()
+                .filter(meter -> meter.getId().getName().equals(GossipMeter.WORK_RUNNING))
+                .filter(meter -> name.equals(meter.getId().getTag("name")))
+                .toList());
+    }
+
     /** Removes all meters of a topic, including its timers and those of its journal. */
     void unregister(LocalTopic<?, ?> topic) {
         remove(registered.stream()

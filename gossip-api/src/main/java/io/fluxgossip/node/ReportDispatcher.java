@@ -40,6 +40,7 @@ final class ReportDispatcher implements Effect.Listener {
     @Override
     public void memberChanged(Effect.MemberChanged changed) {
         members.update(changed.now());
+        topics.onMembersChanged();
     }
 
     /** Passes on how many members hold the same state of a topic as this node. */
@@ -52,6 +53,7 @@ final class ReportDispatcher implements Effect.Listener {
     @Override
     public void forgotten(Effect.Forgotten forgotten) {
         members.forget(forgotten.member().name());
+        topics.onMembersChanged();
     }
 
     /** Passes on the time for which a topic collects its writes before it pushes them. */

@@ -5,7 +5,9 @@ import io.fluxgossip.model.NodeId;
 import java.util.List;
 import java.util.Set;
 
-/** The access of a simulated cluster to the topics of a node. Not for applications. */
+/**
+ * The access of the library's other modules and of a simulated cluster to the insides of a node. Not for applications.
+ */
 public interface SharedTopics {
 
     List<TopicSpec<?, ?>> openSpecs();
@@ -22,4 +24,6 @@ public interface SharedTopics {
      * @throws AssertionError if one of them has a fault
      */
     void checkConsistency();
+
+    boolean isObserver();
 }

@@ -4,7 +4,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.FollowUp;
-import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -68,6 +67,7 @@ final class EndOfInput {
                 parts.links.settle();
                 parts.links.takeRemoved().forEach(this::onLinkRemoved);
             }
+            case GARBAGE_COLLECTION -> parts.context.garbageCollection().run();
             case CONFIRMATIONS -> {
                 parts.confirmations.advance();
                 if (parts.context.deferred().remove(FollowUp.CONNECTIONS)) {
@@ -88,21 +88,10 @@ final class EndOfInput {
             parts.topics.all().forEach(topic -> topic.onClockStepDecided(sleptMillis));
         }
         if (sleptMillis > 0) {
-            parts.topics.all().forEach(topic -> expire(topic, 0));
+            parts.topics.all().forEach(topic -> topic.expireDue(0));
         }
+        parts.topics.all().forEach(OpenTopic::onClockChecked);
         parts.histories.beginNewIfNeeded();
-    }
-
-    /**
-     * Removes the expired values of a topic, and reports that.
-     *
-     * @param timerMillis the time for which the timer was set that has fired; 0 if there is none
-     */
-    void expire(OpenTopic topic, long timerMillis) {
-        List<Update> expired = topic.expireDue(timerMillis);
-        if (!expired.isEmpty()) {
-            parts.context.add(new Effect.Changed(topic.name(), expired));
-        }
     }
 
     private void onLinkRemoved(PeerLink link) {

@@ -237,7 +237,7 @@ public final class GossipCore {
     public Written write(long now, String topic, PendingWrite pending) {
         context.begin(now);
         List<Update> update = parts.writes.write(topics.get(topic), pending);
-        context.add(new Effect.Changed(topic, update));
+
         return new Written(Objects.requireNonNull(update.get(0).entry()), end.finish());
     }
 
@@ -251,9 +251,7 @@ public final class GossipCore {
         } catch (WriteRefusedException refused) {
             refusal = refused;
         }
-        if (!updates.isEmpty()) {
-            context.add(new Effect.Changed(topic, updates));
-        }
+
         return new AllWritten(updates.size(), refusal, end.finish());
     }
 
@@ -262,9 +260,7 @@ public final class GossipCore {
      * nothing is sent.
      */
     public List<Effect> expireRedundant(long now, String topic, List<Entry> values) {
-        return end.process(
-                now,
-                () -> context.add(new Effect.Changed(topic, topics.get(topic).expireCells(values))));
+        return end.process(now, () -> topics.get(topic).expireCells(values));
     }
 
     // Which members hold what
@@ -512,8 +508,8 @@ public final class GossipCore {
             case RUMOR_ROUND -> ifOpen(timer, parts.pushScheduler::runRumorRound);
             case MISSING_UPDATES -> ifOpen(timer, parts.pushScheduler::requestOverdue);
             case AGREEMENT_REQUEST -> ifOpen(timer, parts.agreement::onTimer);
-            case GARBAGE_COLLECTION -> ifOpen(timer, OpenTopic::collectGarbage);
-            case EXPIRY -> ifOpen(timer, topic -> end.expire(topic, timer.number()));
+            case GARBAGE_COLLECTION -> context.garbageCollection().onTimer(timer.number());
+            case EXPIRY -> ifOpen(timer, topic -> topic.expireDue(timer.number()));
             case ROOM_CHECK -> ifOpen(timer, topic -> topic.room().checkForRefused());
             case RESTORE_OWNED -> ifOpen(timer, parts.syncs::restoreOwnedValues);
             case MEMBER_ROUND -> parts.membership.runRound();

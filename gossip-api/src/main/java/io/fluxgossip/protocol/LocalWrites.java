@@ -57,6 +57,6 @@ final class LocalWrites {
 
     private void publish(OpenTopic topic, long oldWatermark, List<Update> updates) {
         pushScheduler.onLocalWrite(topic, oldWatermark, updates.size());
-        topic.onUpdates(updates);
+        topic.commit(updates);
     }
 }

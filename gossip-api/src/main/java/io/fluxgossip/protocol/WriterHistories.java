@@ -4,7 +4,6 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
-import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.HybridClock;
 import io.fluxgossip.protocol.context.Update;
@@ -63,10 +62,7 @@ final class WriterHistories {
             clock.observe(topic.replica().lastTimestamp());
             if (!updates.isEmpty()) {
                 pushScheduler.onLocalWrite(topic, 0, updates.size());
-                topic.onUpdates(updates);
-                if (!topic.isBuiltIn()) {
-                    context.add(new Effect.Changed(topic.name(), updates));
-                }
+                topic.commit(updates);
             }
         }
     }

@@ -33,4 +33,7 @@ public interface ClusterHooks {
 
     /** Multiplies the latency of all messages to and from a node. */
     void multiplyLatency(String name, int times);
+
+    /** Returns how many timers of all nodes have fired. */
+    long firedTimers();
 }

@@ -479,6 +479,11 @@ public final class SimulatedCluster implements AutoCloseable {
         public void multiplyLatency(String name, int times) {
             network.change(changed -> changed.slow(name, times));
         }
+
+        @Override
+        public long firedTimers() {
+            return time.firedTimers();
+        }
     }
 
     // Time

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -25,6 +26,7 @@ final class VirtualTime {
 
     private final EventQueue events = new EventQueue();
     private volatile long micros;
+    private final LongAdder firedTimers = new LongAdder();
 
     /** The last value of {@link SteppedTime#nextMillis}. */
     private final AtomicLong lastMillis = new AtomicLong();
@@ -34,6 +36,11 @@ final class VirtualTime {
 
     long micros() {
         return micros;
+    }
+
+    /** Returns how many delayed tasks of schedulers have run. */
+    long firedTimers() {
+        return firedTimers.sum();
     }
 
     /** Schedules an action for this time in microseconds, or for the current time if that is later. */
@@ -158,6 +165,9 @@ final class VirtualTime {
                     () -> whenAwake(pause, () -> {
                         Runnable unlessCancelled = pending.getAndSet(null);
                         if (unlessCancelled != null) {
+                            if (delay > 0) {
+                                firedTimers.increment();
+                            }
                             unlessCancelled.run();
                         }
                     }));

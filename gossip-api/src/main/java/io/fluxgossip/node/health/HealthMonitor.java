@@ -9,9 +9,11 @@ import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import reactor.core.publisher.Flux;
  * <ol>
  *   <li>LEAVING: the node has begun to leave.
  *   <li>JOINING: it does not belong to a cluster yet.
- *   <li>ISOLATED: no other member is up, and at least one has failed.
+ *   <li>ISOLATED: no other member is up, and at least one failed within the hour before the last was gone.
  *   <li>DEGRADED: it has a fault, such as a failing storage or a wrong clock; {@link #describeFaults} has them all.
  *   <li>UP otherwise.
  * </ol>
@@ -36,6 +38,9 @@ public final class HealthMonitor {
 
     /** Time for which a failure of the storage counts after its topic was closed, which ends the retries. */
     private static final long STORAGE_FAULT_MILLIS = 60_000;
+
+    /** Time after a failure within which the departure of the last other member counts as an isolation. */
+    private static final Duration RECENT_FAILURE = Duration.ofHours(1);
 
     private static final List<String> ALONE_REASONS = List.of("there is no other member");
     private static final List<String> ISOLATED_REASONS =
@@ -62,7 +67,9 @@ public final class HealthMonitor {
 
     private boolean isLeaving;
     private boolean isHeapNearlyFull;
-    private boolean isCertificateValid = true;
+
+    /** Why the certificate of this node cannot be used; null if it can. */
+    private @Nullable String certificateFault;
 
     /** The time until which the last failure to store a topic counts, by the name of the topic. */
     private final Map<String, Long> storageFaultEndMillis = new TreeMap<>();
@@ -104,10 +111,10 @@ public final class HealthMonitor {
         check(nowMillis, 0, false, null);
     }
 
-    /** Sets whether the newest certificate of this node can be used, for the next check. */
-    void setCertificateValid(boolean isValid) {
+    /** Sets why the newest certificate of this node cannot be used, for the next check; null if it can. */
+    void setCertificateFault(@Nullable String fault) {
         assert loop.isWithin();
-        isCertificateValid = isValid;
+        certificateFault = fault;
     }
 
     /** Sets whether the last attempt to store a topic has succeeded, for the next check. */
@@ -159,8 +166,11 @@ public final class HealthMonitor {
         Members.Census census = members.census();
         boolean isAlone = census.present() == 0;
         hasHadMembers |= !isAlone;
-        boolean hasLostMembers = hasHadMembers && census.failed() > 0;
-        isIsolated = isAlone && (isIsolated || hasLostMembers);
+        if (!isAlone) {
+            isIsolated = false;
+        } else if (!isIsolated && hasHadMembers && census.failed() > 0) {
+            isIsolated = !members.failedWithin(RECENT_FAILURE).isEmpty();
+        }
         if (isLeaving) {
             publish(State.LEAVING, LEAVING_REASONS, nowMillis);
         } else if (!joining.hasJoined()) {
@@ -171,7 +181,7 @@ public final class HealthMonitor {
             boolean isSlow = !isAlone && localHealth >= SLOW_NODE_SCORE;
             boolean hasClockFault = !isAlone && isClockWrong;
             boolean suspectsMajority = 2 * census.suspected() > census.present();
-            boolean isHealthy = isCertificateValid
+            boolean isHealthy = certificateFault == null
                     && isStorageWorking()
                     && !isHeapNearlyFull
                     && incompleteTopics.isEmpty()
@@ -191,9 +201,7 @@ public final class HealthMonitor {
                         isSlow ? "this node misses many answers, so it may be too slow" : "",
                         suspectsMajority ? "this node suspects more than half of the members" : "",
                         hasClockFault ? "the clock of this node is wrong" : "",
-                        isCertificateValid
-                                ? ""
-                                : "the renewed certificate is invalid; the previous one is used until it expires",
+                        Objects.requireNonNullElse(certificateFault, ""),
                         isStorageWorking() ? "" : STORAGE_FAULT,
                         isHeapNearlyFull ? HEAP_FAULT : "",
                         namesake == null ? "" : describeNamesake(namesake))

@@ -30,13 +30,16 @@ public final class OwnCertificate implements Transport.Certificate {
     @Override
     public void renewed(Instant validUntil) {
         expiry = validUntil;
-        loop.submit(() -> healthMonitor.setCertificateValid(true));
+        loop.submit(() -> healthMonitor.setCertificateFault(null));
     }
 
     @Override
     public void notRenewed() {
         refusedRenewals.increment();
-        loop.submit(() -> healthMonitor.setCertificateValid(false));
+        String fault = daysLeft(loop.clockMillis()) <= 0
+                ? "the certificate of this node, or one in its chain, has expired at " + expiry
+                : "the renewed certificate is invalid; the previous one is used until it expires";
+        loop.submit(() -> healthMonitor.setCertificateFault(fault));
     }
 
     /** Returns the days until the certificate expires; negative if it has expired, and NaN if there is none. */

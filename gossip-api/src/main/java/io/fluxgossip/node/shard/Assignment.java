@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assigns each row to the active candidate with the highest hash of both (rendezvous hashing), so that a new candidate
  * takes only its share, and from all others alike. It hashes encoded keys and names, which are equal in every JVM. A
- * singleton stays with the earliest claim instead, unless there is a plain candidate, which knows no claims.
+ * singleton stays with the earliest claim instead, unless there is a legacy candidate, which knows no claims.
  *
  * @param seats the candidates by their ids
  * @param atLeast with fewer candidates, no row is assigned
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record Assignment(Map<String, Seat> seats, int atLeast) {
 
     /** The part of a {@link Candidacy} on which the assignment depends. */
-    record Seat(String member, boolean isActive, boolean isResting, boolean isPlain, long claim) {
+    record Seat(String member, boolean isActive, boolean isResting, boolean isLegacy, long claim) {
 
         private long rank(long rowHash) {
             return Hashing.hash(Hashing.hash(member), rowHash);
@@ -35,8 +35,8 @@ record Assignment(Map<String, Seat> seats, int atLeast) {
         return atLeast == 1 || count(member -> true) >= atLeast;
     }
 
-    boolean hasPlainCandidate() {
-        return seats.values().stream().anyMatch(Seat::isPlain);
+    boolean hasLegacyCandidate() {
+        return seats.values().stream().anyMatch(Seat::isLegacy);
     }
 
     /** Returns the id of the active candidate that is preferred for a row, however few there are; null if none is. */
@@ -52,7 +52,7 @@ record Assignment(Map<String, Seat> seats, int atLeast) {
     boolean outranks(String id, String otherId, long rowHash) {
         Seat one = Objects.requireNonNull(seats.get(id));
         Seat other = Objects.requireNonNull(seats.get(otherId));
-        if (one.claim != other.claim && !hasPlainCandidate()) {
+        if (one.claim != other.claim && !hasLegacyCandidate()) {
             return other.claim == 0 || (one.claim != 0 && one.claim < other.claim);
         }
         int order = Long.compare(one.rank(rowHash), other.rank(rowHash));

@@ -13,22 +13,22 @@ import java.util.stream.Stream;
  * The entry that a {@link Candidate} owns in the topic of its shards. Its key is the candidate's id, and its value is
  * the text {@code active|joining overlaps item,item,... member}. Later versions have to read and write this format.
  *
- * <p>A <i>plain</i> candidate, which is one of an earlier version, has only ids as items, and ignores those that it
+ * <p>A <i>legacy</i> candidate, which is one of an earlier version, has only ids as items, and ignores those that it
  * does not know. So all that it lacks is stored in further items: {@code ~phase:round:view:claim}, {@code !request} for
  * a notice, and {@code #hash} for a row that is stopping. A <i>request</i> is the id of a candidate and its round.
  *
  * @param member the name of the candidate's node
- * @param overlaps how often it has found that a plain candidate may have run its work too
+ * @param overlaps how often it has found that a legacy candidate may have run its work too
  * @param round how often it has asked the others for its rows
  * @param view a hash of the active candidates that it knows; 0 while it has no request to answer
  * @param claim when it has started a singleton, which it keeps until it sets this to 0 again
- * @param yieldedTo the requests that it has answered, and the ids of the plain candidates whose rows it does not run
+ * @param yieldedTo the requests that it has answered, and the ids of the legacy candidates whose rows it does not run
  * @param marks its {@linkplain #notice notices} and the rows that are {@linkplain #stopping stopping}
  */
 record Candidacy(
         String member,
         Phase phase,
-        boolean isPlain,
+        boolean isLegacy,
         int overlaps,
         int round,
         long view,
@@ -78,7 +78,7 @@ record Candidacy(
 
     /** Whether this candidate starts none of the rows of another one, and lists all of them that it still runs. */
     boolean hasYieldedTo(String id, int itsRound) {
-        return phase == Phase.LEAVING || yieldedTo.contains(isPlain ? id : request(id, itsRound));
+        return phase == Phase.LEAVING || yieldedTo.contains(isLegacy ? id : request(id, itsRound));
     }
 
     boolean mayStillRun(long rowHash) {
@@ -86,11 +86,11 @@ record Candidacy(
     }
 
     Candidacy withoutAnswers() {
-        return new Candidacy(member, phase, isPlain, overlaps, round, 0, claim, Set.of(), marks);
+        return new Candidacy(member, phase, isLegacy, overlaps, round, 0, claim, Set.of(), marks);
     }
 
     Assignment.Seat seat() {
-        return new Assignment.Seat(member, phase.isActive(), phase == Phase.RESTING, isPlain, claim);
+        return new Assignment.Seat(member, phase.isActive(), phase == Phase.RESTING, isLegacy, claim);
     }
 
     private Bytes encode() {
@@ -103,10 +103,10 @@ record Candidacy(
 
     private static Candidacy decode(Bytes bytes) {
         String[] fields = bytes.toUtf8().split(" ", 4);
-        String plain = fields[0].equals("active") ? "~SETTLED:0:0:0" : "~JOINING:0:0:0";
+        String legacy = fields[0].equals("active") ? "~SETTLED:0:0:0" : "~JOINING:0:0:0";
         String[] items = fields[2].split(",", -1);
         Set<String> extension = itemsOf(items, "~");
-        String[] parts = extension.stream().findFirst().orElse(plain).split(":", -1);
+        String[] parts = extension.stream().findFirst().orElse(legacy).split(":", -1);
         return new Candidacy(
                 fields[3],
                 Phase.valueOf(parts[0].substring(1)),

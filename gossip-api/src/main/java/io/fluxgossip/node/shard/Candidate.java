@@ -101,6 +101,7 @@ final class Candidate<K, V> {
     Candidate(
             Candidates node,
             WorkSettings settings,
+            Topic<String, Candidacy> topic,
             String id,
             ToLongFunction<K> hashOfKey,
             Shards.Work<? super K, ? super V> work,
@@ -108,7 +109,7 @@ final class Candidate<K, V> {
         this.node = node;
         this.loop = node.loop;
         this.settings = settings;
-        this.topic = node.topicOf(settings.name());
+        this.topic = topic;
         this.id = id;
         this.log =
                 new ThrottledLog(loop::now, line -> LOG.warn("{}: {}", loop.id().name(), describe(line)));
@@ -189,7 +190,8 @@ final class Candidate<K, V> {
             entries = topic.snapshot();
         }
         if (settings.isSingleton()) {
-            jobs.findFailing(FAILURES_UNTIL_OFFER).ifPresent(pace -> coordination.offer(pace.endMillis(), loop.now()));
+            jobs.findFailing(FAILURES_UNTIL_OFFER)
+                    .ifPresent(restarts -> coordination.offer(restarts.endMillis(), loop.now()));
         }
         coordination.update(entries, hasPassedBarrier, node::isTrusted, loop.now());
         jobs.update(rows);
@@ -220,6 +222,9 @@ final class Candidate<K, V> {
         }
         if (listMillis != null && (loop.now() < listMillis || stopping.size() > MAX_LISTED_ROWS)) {
             return;
+        }
+        if (stopping.isEmpty()) {
+            coordination.onRowsStopped();
         }
         Candidacy entry = coordination.entry(stopping);
         if (!entry.equals(written) && (written == null || hasManyAnswers || !entry.equals(written.withoutAnswers()))) {
@@ -260,14 +265,18 @@ final class Candidate<K, V> {
         long nowMillis = loop.now();
         if (nowMillis >= nextCheckMillis) {
             nextCheckMillis = nowMillis + CHECK_MILLIS;
-            written = refusal == null ? written : null;
+            if (refusal != null) {
+                written = null;
+            }
             checkTimer.update(loop.schedule(task::request, CHECK_MILLIS));
             Optional<String> obstacle = newestRows == null
                     ? Optional.of("this node or the view of its rows is not ready")
                     : Optional.ofNullable(refusal)
                             .or(() -> Optional.ofNullable(coordination.obstacle()))
                             .or(jobs::awaitedPredecessor);
-            unhinderedMillis = obstacle.isEmpty() ? nowMillis : unhinderedMillis;
+            if (obstacle.isEmpty()) {
+                unhinderedMillis = nowMillis;
+            }
             report(obstacle.filter(reason -> nowMillis - unhinderedMillis >= IDLE_MILLIS)
                     .or(() -> jobs.obstacle(IDLE_MILLIS))
                     .map(reason -> "has not run for a minute: " + reason)

@@ -3,7 +3,8 @@ package io.fluxgossip.node.shard;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.Shards;
-import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
@@ -11,8 +12,10 @@ import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.node.view.LocalView;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,7 +42,7 @@ public final class Candidates {
     final Loop loop;
     final Members members;
     final Job.Threads threads;
-    private final GossipNode node;
+    private final WorkTopics topics;
     final Host host;
 
     private final Set<Candidate<?, ?>> running = new CopyOnWriteArraySet<>();
@@ -61,13 +64,16 @@ public final class Candidates {
         /** Is called when this node first becomes a candidate under a name. */
         void onNewWork(String name);
 
+        /** Closes the topic of work that has long ended, and removes its meters. Is called within the loop. */
+        void onEndedWork(String name, TopicSpec<?, ?> topic);
+
         /** Sets why the work of a candidate does not run; null if it does. */
         void setRemark(String candidate, @Nullable String reason);
     }
 
     public Candidates(Loop loop, GossipNode node, Members members, Host host) {
         this.loop = loop;
-        this.node = node;
+        this.topics = new WorkTopics(loop, members, name -> node.topic(Candidacy.topicOf(name)), this::forget);
         this.members = members;
         this.host = host;
         Delivery delivery = loop.delivery();
@@ -77,8 +83,14 @@ public final class Candidates {
                 delivery.reservedThreads("candidates"));
     }
 
-    Topic<String, Candidacy> topicOf(String name) {
-        return node.topic(Candidacy.topicOf(name));
+    private void forget(String name) {
+        names.remove(name);
+        host.onEndedWork(name, Candidacy.topicOf(name));
+    }
+
+    /** Returns the entries of all candidates, as a view that can be combined with {@code rows}. */
+    View<String, Candidacy> entriesOf(String name, LocalView<?, ?> rows) {
+        return rows.deferred(List.of(this, name), () -> topics.acquire(name).view(), () -> topics.release(name));
     }
 
     <K, V> Mono<Void> run(
@@ -91,7 +103,8 @@ public final class Candidates {
                 return Mono.error(new IllegalStateException("an observer cannot run '" + settings.name() + "'"));
             }
             String id = Long.toHexString(Hashing.hash(Hashing.hash(loop.id()), lastNumber.incrementAndGet()));
-            Candidate<K, V> candidate = new Candidate<>(this, settings, id, hashOfKey, work, Context.of(context));
+            Candidate<K, V> candidate = new Candidate<>(
+                    this, settings, topics.acquire(settings.name()), id, hashOfKey, work, Context.of(context));
             if (names.add(settings.name())) {
                 host.onNewWork(settings.name());
             }
@@ -99,7 +112,10 @@ public final class Candidates {
             Flux<Rows<K, V>> rowsWhenReady = host.whenReady(Candidates::isOfApplication)
                     .onErrorComplete()
                     .thenMany(rows);
-            candidate.start(isLeaving ? Flux.empty() : rowsWhenReady, () -> running.remove(candidate));
+            candidate.start(isLeaving ? Flux.empty() : rowsWhenReady, () -> {
+                running.remove(candidate);
+                topics.release(settings.name());
+            });
             return candidate.whenWithdrawn().publishOn(loop.delivery()).doOnCancel(candidate::withdraw);
         });
     }

@@ -51,13 +51,14 @@ final class Coordination {
     private final String id;
     private final String member;
     private final WorkSettings settings;
+    private final LegacyRules legacy = new LegacyRules();
 
     private Phase phase = Phase.JOINING;
 
     private int round;
 
     private long claim;
-    private int overlaps;
+
     private Map<String, Candidacy> others = Map.of();
     private Assignment assignment;
     private boolean mayStart;
@@ -79,7 +80,6 @@ final class Coordination {
     private long allYieldedMillis = NEVER;
     private long restedMillis;
     private boolean hasRunWork;
-    private boolean hasPlainOverlap;
 
     private record Absence(long since, int overlaps) {}
 
@@ -115,7 +115,9 @@ final class Coordination {
             }
         }
         mayStart = phase == Phase.SETTLED && assignment.count(isTrusted) >= settings.atLeast();
-        lastUpdateWithWork = mayStart ? updates : lastUpdateWithWork;
+        if (mayStart) {
+            lastUpdateWithWork = updates;
+        }
     }
 
     private Assignment assign() {
@@ -152,15 +154,18 @@ final class Coordination {
         Absence absence = absences.remove(otherId);
         boolean isUnaware = other.phase() == Phase.SETTLED && !other.yieldedTo().contains(id);
         boolean mayHaveRunItsRows = absence == null ? hasRunWork && isUnaware : lastUpdateWithWork >= absence.since;
-        if (other.isPlain()) {
-            hasPlainOverlap |= mayHaveRunItsRows;
+        if (other.isLegacy()) {
             predecessors.add(other.member());
-        } else if (mayHaveRunItsRows) {
+        }
+        if (mayHaveRunItsRows && other.isLegacy()) {
+            legacy.onOverlap();
+            return true;
+        }
+        if (mayHaveRunItsRows) {
             notices.add(otherId);
         }
-        boolean hasCountedOverlap = hasRunWork && other.overlaps() > (absence == null ? 0 : absence.overlaps);
         return (absence != null && phase == Phase.ASKING)
-                || (other.isPlain() && (mayHaveRunItsRows || hasCountedOverlap));
+                || (hasRunWork && LegacyRules.demandsRestart(other, absence == null ? 0 : absence.overlaps));
     }
 
     /** A notice has had its effect when its candidate asks again, but not if that one has settled by itself. */
@@ -168,7 +173,7 @@ final class Coordination {
         if (other.phase() != Phase.SETTLED && other.round() != last.round()) {
             notices.remove(otherId);
         }
-        boolean mayHaveEndedWork = last.isPlain()
+        boolean mayHaveEndedWork = last.isLegacy()
                 || !last.marks().isEmpty()
                 || (last.claim() != 0 && other.claim() == 0)
                 || (!other.phase().isActive() && last.phase().isActive());
@@ -176,7 +181,7 @@ final class Coordination {
             predecessors.add(other.member());
         }
 
-        return other.isPlain() && hasRunWork && other.overlaps() > last.overlaps();
+        return hasRunWork && LegacyRules.demandsRestart(other, last.overlaps());
     }
 
     /** When a partition heals, those that have yielded may know further candidates, which run some of the rows. */
@@ -185,7 +190,7 @@ final class Coordination {
         allYieldedMillis = haveAllYielded ? Math.min(allYieldedMillis, nowMillis) : NEVER;
         long view = view();
         Predicate<Candidacy> agrees =
-                other -> other.isPlain() || other.phase() == Phase.LEAVING || other.view() == view;
+                other -> other.isLegacy() || other.phase() == Phase.LEAVING || other.view() == view;
         return nowMillis - allYieldedMillis >= AGREEMENT_MILLIS
                 || (haveAllYielded && others.values().stream().allMatch(agrees));
     }
@@ -241,20 +246,30 @@ final class Coordination {
 
     /** Leaves a singleton to the others after a failure, unless there are none or this has been done for it. */
     void offer(long failedMillis, long nowMillis) {
-        boolean hasSuccessor = hasActiveOther() && !assignment.hasPlainCandidate();
+        boolean hasSuccessor = hasActiveOther() && !assignment.hasLegacyCandidate();
         if (phase == Phase.SETTLED && failedMillis > restedMillis && hasSuccessor) {
             phase = Phase.RESTING;
             restedMillis = nowMillis;
         }
     }
 
-    /** Lets the others start the rows that have ended. Returns false if a plain candidate would start all of them. */
+    /** Lets the others start the rows that have ended. Returns false if a legacy candidate would start all of them. */
     boolean leave() {
-        phase = assignment.hasPlainCandidate() ? phase : Phase.LEAVING;
+        if (!assignment.hasLegacyCandidate()) {
+            phase = Phase.LEAVING;
+        }
         return phase == Phase.LEAVING;
     }
 
     // The own entry
+
+    /** Records that no row of another candidate runs here any more. A singleton that belongs to another is given up. */
+    void onRowsStopped() {
+        legacy.onRowsStopped();
+        if (!id.equals(assignment.preferredFor(settings.hash(Bytes.utf8(settings.name()))))) {
+            claim = 0;
+        }
+    }
 
     /**
      * Returns the entry of this candidate.
@@ -262,17 +277,11 @@ final class Coordination {
      * @param stopping the hashes of the rows that still run here, although they do not belong to this candidate
      */
     Candidacy entry(List<Long> stopping) {
-        if (stopping.isEmpty()) {
-            overlaps += hasPlainOverlap ? 1 : 0; // Plain candidates restart when they see this.
-            hasPlainOverlap = false;
-            boolean isPreferred = id.equals(assignment.preferredFor(settings.hash(Bytes.utf8(settings.name()))));
-            claim = isPreferred ? claim : 0;
-        }
+
         Set<String> yieldedTo = new HashSet<>();
         Set<String> marks = stopping.stream().map(Candidacy::stopping).collect(Collectors.toCollection(HashSet::new));
         others.forEach((otherId, other) -> {
-            boolean isPlainAndActive = other.isPlain() && other.phase().isActive();
-            if (isPlainAndActive && stopping.stream().noneMatch(hash -> assignment.outranks(otherId, id, hash))) {
+            if (LegacyRules.mayYieldTo(other, stopping, hash -> assignment.outranks(otherId, id, hash))) {
                 yieldedTo.add(otherId);
             } else if (other.phase() == Phase.ASKING && phase != Phase.LEAVING) {
                 yieldedTo.add(Candidacy.request(otherId, other.round()));
@@ -282,7 +291,7 @@ final class Coordination {
             }
         });
         long view = yieldedTo.isEmpty() ? 0 : view();
-        return new Candidacy(member, phase, false, overlaps, round, view, claim, yieldedTo, marks);
+        return new Candidacy(member, phase, false, legacy.overlaps(), round, view, claim, yieldedTo, marks);
     }
 
     /** Returns why this candidate starts no row, for the log; null if it does, or leaves that to others. */

@@ -58,22 +58,22 @@ final class Job<K, V> {
 
     // Guarded by this object
     private Phase phase = Phase.WAITING;
-    private Pace pace;
+    private RestartHistory restarts;
     private long sinceMillis;
     private boolean isStopping;
 
-    Job(Shared<K, V> shared, K key, V value, long hash, Pace pace) {
+    Job(Shared<K, V> shared, K key, V value, long hash, RestartHistory restarts) {
         this.shared = shared;
         this.key = key;
         this.value = value;
         this.hash = hash;
-        this.pace = pace;
+        this.restarts = restarts;
         this.sinceMillis = shared.loop.now();
     }
 
     /** Starts the work when the pause after its last run is over, and {@code turn} has completed. */
     void start(Mono<Void> turn) {
-        long pauseMillis = pace().pauseMillis(shared.loop.now());
+        long pauseMillis = restarts().pauseMillis(shared.loop.now());
         Runnable awaitTurn = () -> turn.subscribe(null, null, () -> shared.threads.work.execute(this::run));
         if (pauseMillis == 0) {
             awaitTurn.run();
@@ -128,7 +128,9 @@ final class Job<K, V> {
         synchronized (this) {
             stopped = isStopping ? Phase.ENDED : phase;
             isStopping = true;
-            phase = stopped == Phase.WAITING ? Phase.ENDED : phase;
+            if (stopped == Phase.WAITING) {
+                phase = Phase.ENDED;
+            }
         }
         if (stopped == Phase.RUNNING) {
             timer.update(shared.loop.schedule(this::cancelLate, shared.stopLimit.toMillis()));
@@ -162,7 +164,7 @@ final class Job<K, V> {
             }
             if (phase == Phase.RUNNING) {
                 shared.runningCount.decrementAndGet();
-                pace = pace.afterRun(sinceMillis, shared.loop.now(), failure);
+                restarts = restarts.afterRun(sinceMillis, shared.loop.now(), failure);
             }
             phase = Phase.ENDED;
         }
@@ -170,8 +172,8 @@ final class Job<K, V> {
         shared.onEnd.accept(this, failure);
     }
 
-    synchronized Pace pace() {
-        return pace;
+    synchronized RestartHistory restarts() {
+        return restarts;
     }
 
     synchronized boolean isRunning() {
@@ -184,15 +186,15 @@ final class Job<K, V> {
 
     /** Returns whether the work has completed by itself, so that it is not started again for the same row. */
     synchronized boolean isFinished() {
-        return phase == Phase.ENDED && !isStopping && pace.failure() == null;
+        return phase == Phase.ENDED && !isStopping && restarts.failure() == null;
     }
 
     /** Returns why the work has not run for this long; null if it has. */
     synchronized @Nullable String obstacle(long millis) {
         long nowMillis = shared.loop.now();
-        boolean hasRecovered = phase == Phase.RUNNING && nowMillis - sinceMillis > Pace.RECOVERY_MILLIS;
-        if (pace.failure() != null && !hasRecovered && nowMillis - pace.failingSinceMillis() >= millis) {
-            return "it keeps failing for '" + key + "': " + pace.failure();
+        boolean hasRecovered = phase == Phase.RUNNING && nowMillis - sinceMillis > RestartHistory.RECOVERY_MILLIS;
+        if (restarts.failure() != null && !hasRecovered && nowMillis - restarts.failingSinceMillis() >= millis) {
+            return "it keeps failing for '" + key + "': " + restarts.failure();
         }
         return phase == Phase.WAITING && nowMillis - sinceMillis >= millis
                 ? "'" + key + "' waits for a thread, since other work blocks all of them"

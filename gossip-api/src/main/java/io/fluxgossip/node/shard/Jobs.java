@@ -32,7 +32,7 @@ final class Jobs<K, V> {
     private final Function<Set<String>, Mono<Void>> catchUp;
 
     private final Map<K, Job<K, V>> jobs = new HashMap<>();
-    private final Map<K, Pace> paces = new RecentMap<>(MAX_PACES);
+    private final Map<K, RestartHistory> restartsByKey = new RecentMap<>(MAX_PACES);
 
     /** The jobs that were running when their rows ceased to belong to this candidate. */
     private final Set<Job<K, V>> moving = new LinkedHashSet<>();
@@ -104,19 +104,21 @@ final class Jobs<K, V> {
             }
         } else if (job == null || !isOwn || !isSameRow || !job.isFinished()) {
             jobs.remove(key);
-            Pace last = job == null ? Objects.requireNonNullElse(paces.remove(key), Pace.NONE) : job.pace();
-            Pace pace = job == null || isSameRow
+            RestartHistory last = job == null
+                    ? Objects.requireNonNullElse(restartsByKey.remove(key), RestartHistory.NONE)
+                    : job.restarts();
+            RestartHistory restarts = job == null || isSameRow
                     ? last
                     : last.afterChange(shared.loop().now());
             if (value != null && isOwn) {
                 if (coordination.mayStart() && coordination.predecessorOf(hash).isEmpty()) {
-                    start(new Job<>(shared, key, value, hash, pace));
+                    start(new Job<>(shared, key, value, hash, restarts));
                     return;
                 }
                 blocked.add(key);
             }
-            if (pace.runs() > 0) {
-                paces.put(key, pace);
+            if (restarts.runs() > 0) {
+                restartsByKey.put(key, restarts);
             }
         }
     }
@@ -144,12 +146,12 @@ final class Jobs<K, V> {
         return moving.stream().limit(limit).map(job -> job.hash).toList();
     }
 
-    /** Returns the pace of a job that waits after this many failures in a row; empty if there is none. */
-    Optional<Pace> findFailing(int failures) {
+    /** Returns the restarts of a job that waits after this many failures in a row; empty if there is none. */
+    Optional<RestartHistory> findFailing(int failures) {
         return jobs.values().stream()
                 .filter(job -> !job.isRunning())
-                .map(Job::pace)
-                .filter(pace -> pace.failures() >= failures)
+                .map(Job::restarts)
+                .filter(restarts -> restarts.failures() >= failures)
                 .findFirst();
     }
 

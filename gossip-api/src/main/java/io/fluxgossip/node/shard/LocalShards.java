@@ -58,8 +58,7 @@ public record LocalShards(Candidates candidates, WorkSettings settings) implemen
     public <K> View<K, String> holders(View<K, ?> rows) {
         LocalView<K, ?> view = LocalView.from(rows);
         View<String, Map<String, Assignment.Seat>> seats = candidates
-                .topicOf(settings.name())
-                .view()
+                .entriesOf(settings.name(), view)
                 .<Assignment.Seat>mapValues((id, entry) -> entry.seat())
                 .groupBy((id, seat) -> ALL);
         return view.<Long>mapValues((key, value) -> settings.hash(view.encodeKey(key)))

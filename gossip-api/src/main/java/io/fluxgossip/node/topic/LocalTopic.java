@@ -621,7 +621,15 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             events.onModeSwitched(newMode);
         }
         mode = newMode;
+        requestCleanup();
         modeSubscribers.notifyChanged();
+    }
+
+    /** Has a merging topic check which cells it still needs, since that depends on the members and the mode. */
+    public void requestCleanup() {
+        if (cells != null && core.isOpen(name())) {
+            cells.requestCleanup();
+        }
     }
 
     /** Completes all streams after their subscribers have received the last changes. Calls continue to work. */
@@ -651,6 +659,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     /** Completes all streams and fails all waiting calls, after the core has closed the topic. */
     public void close() {
         inlet.onClosed();
+        if (cells != null) {
+            cells.close();
+        }
         failWaiting(new TopicClosedException(name()));
         completeStreams();
         closed.fail(new TopicClosedException(name()));

@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
@@ -33,11 +35,11 @@ import reactor.core.publisher.Mono;
  * <p>A merging topic loses no concurrent write, because each writer has an entry of its own for each key, a
  * <i>cell</i>. Readers see the merged value of all cells of a key; <i>siblings</i> are its concurrent values. {@link
  * MergedTopic} computes cells and merged values as bytes. This class adds the codecs, passes the cells to the loop, and
- * periodically removes cells that are no longer needed.
+ * removes cells that are no longer needed.
  */
 public final class MergedCells<K, V> {
 
-    /** Time between two cleanups of cells. */
+    /** Time from a change of cells or members until the next cleanup, and the shortest time between two. */
     private static final long CLEANUP_INTERVAL_MILLIS = 1_000;
 
     /** Pause after a cleanup that has reached its limit of writes, so that other inputs run before it continues. */
@@ -58,6 +60,11 @@ public final class MergedCells<K, V> {
 
     /** Receives the changes of merged values. */
     private final Consumer<List<KeyChange<Bytes, Entry>>> onKeysChanged;
+
+    private final Disposable.Swap cleanupTimer = Disposables.swap();
+
+    /** When the timer fires; {@link Long#MAX_VALUE} while it is not set. */
+    private long cleanupMillis = Long.MAX_VALUE;
 
     MergedCells(
             Loop loop,
@@ -117,7 +124,7 @@ public final class MergedCells<K, V> {
             K key, int valueSize, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> createCell) {
         return Mono.defer(() -> {
             Bytes keyBytes = codec.encodeKey(key);
-            return inlet.write(keyBytes, () -> createCell.apply(topic, keyBytes), keyBytes.size() + valueSize);
+            return inlet.write(keyBytes, () -> createCell.apply(current(), keyBytes), keyBytes.size() + valueSize);
         });
     }
 
@@ -158,14 +165,14 @@ public final class MergedCells<K, V> {
         return new Inlet.Attempt(
                 /* isRemoval= */ false, key.size() + (newValue == null ? 0 : newValue.size()), () -> {
                     inlet.requireUnchanged(read, store().get(key));
-                    return newValue == null ? topic.remove(key) : topic.put(key, newValue);
+                    return newValue == null ? current().remove(key) : current().put(key, newValue);
                 });
     }
 
     // Called by the topic
 
     /**
-     * Merges the cells that the replica holds when the topic is opened, and starts the periodic cleanup.
+     * Merges the cells that the replica holds when the topic is opened, and cleans them up.
      */
     void onOpened(Replica replica) {
         assert loop.isWithin();
@@ -174,28 +181,58 @@ public final class MergedCells<K, V> {
     }
 
     /**
-     * Keeps cells from accumulating, and schedules itself again until the topic is closed. It applies the writes that
+     * Keeps cells from accumulating, and schedules itself for the next work. It applies the writes that
      * delete or combine old cells, and lets the cells expire whose content another cell has absorbed.
      */
     private void cleanUp() {
         assert loop.isWithin();
+        cleanupMillis = Long.MAX_VALUE;
         if (!inlet.isClosed()) {
-            List<KeyChange<Bytes, Entry>> released = topic.releaseKeptCells();
+            List<KeyChange<Bytes, Entry>> released = current().releaseKeptCells();
             if (!released.isEmpty()) {
                 onKeysChanged.accept(released);
             }
             List<PendingWrite> cleanupWrites = topic.collectCleanupWrites(loop.now(), maxPropagationMillis());
-            long appliedCount =
-                    cleanupWrites.stream().filter(this::applyCleanupWrite).count();
+            int appliedCount = 0;
+            for (PendingWrite write : cleanupWrites) {
+                if (applyCleanupWrite(write)) {
+                    appliedCount++;
+                }
+            }
             List<Entry> absorbedCells = topic.takeCellsToExpire();
             if (!absorbedCells.isEmpty()) {
                 inlet.submitInput(now -> core.expireRedundant(now, codec.topic(), absorbedCells));
             }
-            boolean hasBacklog = appliedCount >= MergedTopic.CLEANUP_BATCH_SIZE;
-            loop.schedule(
-                    () -> loop.submit(this::cleanUp),
-                    hasBacklog ? CLEANUP_BACKLOG_PAUSE_MILLIS : CLEANUP_INTERVAL_MILLIS);
+            if (appliedCount >= MergedTopic.CLEANUP_BATCH_SIZE) {
+                cleanUpWithin(CLEANUP_BACKLOG_PAUSE_MILLIS);
+            }
+            topic.nextCleanupMillis()
+                    .ifPresent(dueMillis -> cleanUpWithin(Math.max(CLEANUP_INTERVAL_MILLIS, dueMillis - loop.now())));
         }
+    }
+
+    /** Schedules a cleanup, after a change of the cells, the members or the mode. */
+    void requestCleanup() {
+        cleanUpWithin(CLEANUP_INTERVAL_MILLIS);
+    }
+
+    private void cleanUpWithin(long delayMillis) {
+        assert loop.isWithin();
+        long dueMillis = loop.now() + delayMillis;
+        if (dueMillis < cleanupMillis) {
+            cleanupMillis = dueMillis;
+            cleanupTimer.update(loop.schedule(() -> loop.submit(this::cleanUp), delayMillis));
+        }
+    }
+
+    /** Returns the logic of the topic, set to the present time. */
+    private MergedTopic current() {
+        topic.advanceTo(loop.now());
+        return topic;
+    }
+
+    void close() {
+        cleanupTimer.dispose();
     }
 
     /** Returns whether the write was applied. A refusal is logged, since no caller could receive it. */
@@ -220,6 +257,7 @@ public final class MergedCells<K, V> {
     /** Merges changed cells. */
     void onUpdates(List<Update> cellUpdates) {
         assert loop.isWithin();
-        onKeysChanged.accept(topic.onCellsChanged(cellUpdates));
+        onKeysChanged.accept(current().onCellsChanged(cellUpdates));
+        requestCleanup();
     }
 }

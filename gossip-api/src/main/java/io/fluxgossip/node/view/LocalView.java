@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -77,6 +78,21 @@ public final class LocalView<K, V> implements View<K, V> {
 
     public Bytes encodeKey(K key) {
         return keyEncoder.apply(key);
+    }
+
+    /**
+     * Returns another view of the same node, whose topic has to be open only while it has subscribers.
+     *
+     * @param acquire returns the view of a topic, and keeps that open until {@code release} runs
+     */
+    public <A, B> View<A, B> deferred(Object identity, Supplier<View<A, B>> acquire, Runnable release) {
+        Callable<Query.Source<Rows<A, B>>> source = () -> (Query.Source<Rows<A, B>>) from(acquire.get()).query;
+        return new LocalView<>(
+                engine,
+                new Query.Source<>(
+                        identity,
+                        Flux.using(source, Query.Source::states, used -> release.run()),
+                        Mono.using(source, Query.Source::minFirstNumber, used -> release.run())));
     }
 
     private static Bytes encodeGroup(Object group) {

@@ -32,6 +32,9 @@ public final class CoreContext {
 
     private Role role = Role.MEMBER;
 
+    private final Agenda garbageCollection =
+            new Agenda(this, Timer.Kind.GARBAGE_COLLECTION, FollowUp.GARBAGE_COLLECTION);
+
     public CoreContext(NodeConfig config, RandomGenerator random) {
         this.config = config;
         this.random = random;
@@ -139,6 +142,11 @@ public final class CoreContext {
     /** Starts a timer. */
     public void arm(Timer timer, long delayMillis) {
         effects.add(new Effect.Arm(timer, delayMillis));
+    }
+
+    /** Returns the agenda on which topics schedule their purging, which may be hours away. */
+    public Agenda garbageCollection() {
+        return garbageCollection;
     }
 
     /** Defers a step to the end of the input. */

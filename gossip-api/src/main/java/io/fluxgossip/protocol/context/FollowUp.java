@@ -12,6 +12,7 @@ public enum FollowUp {
     MEMBERS,
     NEEDS,
     CONNECTIONS,
+    GARBAGE_COLLECTION,
     CONFIRMATIONS,
     FETCHES,
     AGREEMENT,

@@ -32,7 +32,7 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         MISSING_UPDATES,
         /** Asks another member whether it holds the same state of a topic. */
         AGREEMENT_REQUEST,
-        /** Purges old tombstones of a topic. */
+        /** Purges the old tombstones of all topics. The number is the time for which it was set. */
         GARBAGE_COLLECTION,
         /** Removes expired values of a topic. The number is the time for which it was set; 0 for owned values. */
         EXPIRY,

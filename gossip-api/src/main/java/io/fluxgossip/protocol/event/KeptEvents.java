@@ -5,11 +5,10 @@ import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Alarm;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.ExpiryTimers;
-import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Absences;
 import io.fluxgossip.protocol.membership.Peers;
@@ -65,14 +64,17 @@ public final class KeptEvents {
 
     private final ExpiryTimers timers;
 
-    private final Alarm purgeAlarm;
+    private final Agenda.Task purge;
+    private final Runnable onEventsReleased;
 
-    public KeptEvents(CoreContext context, TopicConfig topic, Replica replica, Peers peers) {
+    /** @param onEventsReleased runs when waiting events are released although no entry has changed */
+    public KeptEvents(CoreContext context, TopicConfig topic, Replica replica, Peers peers, Runnable onEventsReleased) {
         this.context = context;
         this.topic = topic;
         this.replica = replica;
         this.peers = peers;
-        this.purgeAlarm = new Alarm(context, Timer.of(Timer.Kind.GARBAGE_COLLECTION, topic.name()));
+        this.purge = context.garbageCollection().task(this::purgeDepartedSenders);
+        this.onEventsReleased = onEventsReleased;
         this.senders = new Senders(context, replica);
         this.timers = new ExpiryTimers(context, topic.name());
     }
@@ -106,7 +108,7 @@ public final class KeptEvents {
         senders.settleWaitingEvents();
         // Updates wake subscribers by themselves. Events that were released without an update need an extra effect.
         if (updates.isEmpty() && senders.arrivals().count() > arrivalsBefore) {
-            context.add(new Effect.Changed(topic.name(), List.of()));
+            onEventsReleased.run();
         }
         armExpiry();
     }
@@ -129,7 +131,9 @@ public final class KeptEvents {
             if (senders.isWaiting(entry)) {
                 scheduleExpiry(entry, context.leaseMillis() + lease.ttlMillis());
             }
-            purgeAlarm.arm(Absences.CHECK_INTERVAL_MILLIS);
+            if (!peers.isPresent(entry.origin())) {
+                scheduleCheckOfAbsences();
+            }
         }
     }
 
@@ -249,27 +253,41 @@ public final class KeptEvents {
      * Forgets each sender whose last event has expired and whose node has been gone for a day, and purges the tombstone
      * of that event. All nodes do so at nearly the same moment, since they share how long a node has been gone.
      */
-    public void purgeDepartedSenders() {
-        purgeAlarm.onFired();
-        long nextPurgeInMillis = Long.MAX_VALUE;
+    private void purgeDepartedSenders() {
         for (Sender sender : senders.all()) {
             Entry newest = sender.newest();
-            if (newest != null && newest.isTombstone() && !senders.isPurged(sender)) {
-                NodeId node = sender.id().life();
-                long remainingMillis = peers.isPresent(node)
-                        ? SENDER_RETENTION_MILLIS
-                        : peers.absences().millisUntilAbsentFor(node, SENDER_RETENTION_MILLIS, context.nowMillis());
+            NodeId node = sender.id().life();
+            if (newest != null && newest.isTombstone() && !senders.isPurged(sender) && !peers.isPresent(node)) {
+                long remainingMillis =
+                        peers.absences().millisUntilAbsentFor(node, SENDER_RETENTION_MILLIS, context.nowMillis());
                 if (remainingMillis == 0) {
                     replica.remove(newest);
                     senders.onPurged(sender, /* mayReturn= */ !peers.hasEnded(node));
-                } else {
-                    nextPurgeInMillis = Math.min(nextPurgeInMillis, remainingMillis);
+                    continue;
+                }
+                purge.runAt(context.nowMillis() + remainingMillis);
+                if (!peers.absences().hasSeenDepartureOf(node)) {
+                    scheduleCheckOfAbsences(); // Peers may report an earlier departure.
                 }
             }
         }
-        if (nextPurgeInMillis < Long.MAX_VALUE) {
-            purgeAlarm.arm(Math.min(nextPurgeInMillis, Absences.CHECK_INTERVAL_MILLIS));
+    }
+
+    /** All topics check at the same moment, so that they wake the node once. */
+    private void scheduleCheckOfAbsences() {
+        long nowMillis = context.nowMillis();
+        purge.runAt(
+                nowMillis - Math.floorMod(nowMillis, Absences.CHECK_INTERVAL_MILLIS) + Absences.CHECK_INTERVAL_MILLIS);
+    }
+
+    public void onMembersChanged() {
+        if (!peers.departed().isEmpty()) {
+            scheduleCheckOfAbsences();
         }
+    }
+
+    public void close() {
+        purge.cancel();
     }
 
     /**

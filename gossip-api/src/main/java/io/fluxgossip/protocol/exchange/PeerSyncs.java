@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.topic.DroppedValues;
 import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -201,9 +202,9 @@ public final class PeerSyncs implements PullRequests {
 
     /** Streams the dropped values of each owner that has returned, from that owner or from another peer. */
     public void restoreOwnedValues(OpenTopic topic) {
-        topic.droppedValues().dueRequests().forEach((owner, known) -> {
-            List<NodeId> sources = peers.contains(owner)
-                    ? List.of(owner)
+        topic.droppedValues().beginAttempt().forEach(request -> {
+            List<NodeId> sources = request instanceof DroppedValues.FromOwner from && peers.contains(from.owner())
+                    ? List.of(from.owner())
                     : topic.recipients().all().stream()
                             .filter(links::isConnected)
                             .toList();
@@ -212,7 +213,7 @@ public final class PeerSyncs implements PullRequests {
             if (sync != null
                     && sync.phase() != PeerSync.Phase.CONNECTING
                     && !sync.streams().hasStateStream(topic.name())) {
-                sync.streamState(topic, known);
+                sync.streamState(topic, request.known());
             }
         });
     }

@@ -128,8 +128,8 @@ public final class RunApplier {
         }
         reportUpdates(topic, updates);
         boolean hasOnlyDigestAdvanced = updates.isEmpty() && duplicates.size() < runs.size();
-        if (hasOnlyDigestAdvanced && !topic.isBuiltIn()) {
-            context.add(new Effect.Changed(topic.name(), List.of())); // snapshots contain the digest
+        if (hasOnlyDigestAdvanced) {
+            topic.reportChangedDigest();
         }
         return duplicates;
     }
@@ -187,13 +187,10 @@ public final class RunApplier {
 
     /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */
     private void reportUpdates(OpenTopic topic, List<Update> updates) {
-        topic.onUpdates(updates);
-        updates.addAll(topic.evictOldestEvents(updates));
+        topic.commitReceived(updates);
         if (topic.isBuiltIn()) {
             updates.forEach(modeUpdates::add);
             context.defer(FollowUp.MODES);
-        } else if (!updates.isEmpty()) {
-            context.add(new Effect.Changed(topic.name(), updates));
         }
     }
 

@@ -82,6 +82,12 @@ public final class Absences {
         return absentNodes.isEmpty();
     }
 
+    /** Whether this node has seen a node depart, so that no peer can report an earlier time. */
+    public boolean hasSeenDepartureOf(NodeId node) {
+        AbsentNode absentNode = absentNodes.get(node);
+        return absentNode != null && absentNode.sawDeparture;
+    }
+
     /**
      * Returns the time that remains until an absent node has been absent for {@code durationMillis}; 0 if it has.
      * Starts to track the node if necessary, and queues a query to peers if one is due.

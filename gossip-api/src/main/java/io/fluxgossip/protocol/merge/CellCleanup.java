@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Garbage collection for a merging topic. Each writer has an entry of its own for a key, a <i>cell</i>, so without
  * cleanup the number of entries would grow with every node that has ever written. {@link MergedTopic} reports changes
- * of cells, and about once a second collects the writes that remove unneeded ones.
+ * of cells, and collects the writes that remove unneeded ones.
  */
 interface CellCleanup {
 
     /** Number of cells that a cleanup pass handles in one batch. The rest is left to the next pass. */
     int BATCH_SIZE = 256;
+
+    long NEVER = Long.MAX_VALUE;
 
     /**
      * Called after a cell has changed in the {@link MergedStore}.
@@ -28,9 +30,12 @@ interface CellCleanup {
     /** Called before {@link #onCellChanged} with each update that removes the value of a cell. */
     default void onValueRemoved(Update update, @Nullable NodeId deleter) {}
 
-    /** Removes cells from the {@link MergedStore} that only it has kept. */
+    /** Gives up what only the {@link MergedStore} has kept of cells that have ended. */
     default void releaseKeptCells() {}
 
     /** Runs one cleanup pass, and returns the writes that this node has to apply. */
     List<PendingWrite> collectWrites();
+
+    /** Returns when a pass has work if neither cells nor members change until then; {@link #NEVER} if none will. */
+    long nextDueMillis();
 }

@@ -30,7 +30,7 @@ final class CounterCleanup implements CellCleanup {
 
     private final MergedStore store;
     private final Writers writers;
-    private final Retention retention;
+    private final CountRetention retention;
     private final Runnable onConflict;
 
     /** The counters in which a writer has a cell, by writer ID. Cells with a lifetime are left to expire instead. */
@@ -43,7 +43,7 @@ final class CounterCleanup implements CellCleanup {
     private final Map<Slot, Long> removedSinceMillis = new LinkedHashMap<>();
 
     /** @param onConflict runs when a base of other members may have replaced additions */
-    CounterCleanup(MergedStore store, Writers writers, Retention retention, Runnable onConflict) {
+    CounterCleanup(MergedStore store, Writers writers, CountRetention retention, Runnable onConflict) {
         this.store = store;
         this.writers = writers;
         this.retention = retention;
@@ -61,7 +61,7 @@ final class CounterCleanup implements CellCleanup {
         if (writers.hasSeenFailure() && cellsOf(slot).hasBaseInConflictWith((CounterCells) before)) {
             onConflict.run();
         }
-        if (cellsOf(slot).isAbsorbed(writers.ownId())) {
+        if (!cellsOf(slot).hasPlainCellOf(writer) && cellsOf(slot).isAbsorbed(writers.ownId())) {
             toReclaim.add(slot);
         }
         boolean isPermanentValue = !entry.isTombstone() && !entry.expires();
@@ -77,8 +77,29 @@ final class CounterCleanup implements CellCleanup {
 
     /** Whether a writer has been absent for so long that it is this node's turn to absorb its cells. */
     private boolean isDueForAbsorption(long writer) {
-        return writers.absenceMillis(writer)
-                >= MIN_ABSENCE_MILLIS + writers.olderMemberCount() * DELAY_PER_OLDER_MEMBER_MILLIS;
+        return writers.absenceMillis(writer) >= turnMillis();
+    }
+
+    private long turnMillis() {
+        return MIN_ABSENCE_MILLIS + writers.olderMemberCount() * DELAY_PER_OLDER_MEMBER_MILLIS;
+    }
+
+    @Override
+    public long nextDueMillis() {
+        long dueMillis = removedSinceMillis.values().stream()
+                .findFirst()
+                .map(writers::whenCaughtUpSince)
+                .orElse(NEVER);
+        if (!writers.mayWrite()) {
+            return dueMillis;
+        }
+        for (long writer : slotsByWriter.keySet()) {
+            long absenceMillis = writers.absenceMillis(writer);
+            if (absenceMillis >= 0) {
+                dueMillis = Math.min(dueMillis, writers.nowMillis() - absenceMillis + turnMillis());
+            }
+        }
+        return toReclaim.isEmpty() ? dueMillis : writers.nowMillis();
     }
 
     @Override

@@ -101,6 +101,13 @@ public final class MergedStore implements Store {
         snapshot = withCells(snapshot, slot, cells, changedCell);
     }
 
+    void replaceRegister(Slot slot, RegisterCells register, Entry changedCell) {
+        replace(
+                slot,
+                cellsOf(slot.key()) instanceof SetCells set ? set.withRegister(slot, register) : register,
+                changedCell);
+    }
+
     /** Returns the register of a key, or of one element of a set. Must not be called for a topic of counters. */
     RegisterCells registerOf(Slot slot) {
         Cells cells = cellsOf(slot.key());

@@ -5,10 +5,12 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -77,13 +80,18 @@ public final class MergedTopic {
         this.writers = new Writers(presence);
         this.store = new MergedStore(settings.kind());
         this.cleanup = settings.kind() == MergeKind.COUNTER
-                ? new CounterCleanup(store, writers, Retention.of(config), onConflict)
+                ? new CounterCleanup(store, writers, CountRetention.of(config), onConflict)
                 : new RegisterCleanup(store, writers);
         this.onMalformed = onMalformed;
     }
 
     public MergedStore store() {
         return store;
+    }
+
+    /** Sets the time of the following calls. */
+    public void advanceTo(long nowMillis) {
+        writers.advanceTo(nowMillis);
     }
 
     /** Merges the cells that were restored from a journal, so that they can be read before the topic is open. */
@@ -104,7 +112,7 @@ public final class MergedTopic {
      */
     public List<KeyChange<Bytes, Entry>> onOpened(long nowMillis, NodeId origin, Replica replica) {
         writers.onOpened(nowMillis, origin);
-        replica.capacity().setReplacementTest(this::replacesHeldCell);
+        replica.becomeMerging(this::replacesHeldCell);
         this.replica = replica;
         List<Entry> held = new ArrayList<>();
         loaded.stream()
@@ -209,7 +217,7 @@ public final class MergedTopic {
 
     // Cleanup
 
-    /** Gives up the removed cells that are part of a base, and returns the changes of keys. */
+    /** Gives up what was kept of ended cells, and returns the changes of keys. */
     public List<KeyChange<Bytes, Entry>> releaseKeptCells() {
         cleanup.releaseKeptCells();
         return store.takeChanges();
@@ -217,8 +225,8 @@ public final class MergedTopic {
 
     /**
      * Runs one cleanup pass, and returns the writes that this node has to apply so that cells do not pile up; none if
-     * it has no right to write. Call it every second, and again at once if it has returned at least
-     * {@link #CLEANUP_BATCH_SIZE} writes.
+     * it has no right to write. Call it a second after a change of cells or members, at {@link #nextCleanupMillis}, and
+     * again at once if it has returned at least {@link #CLEANUP_BATCH_SIZE} writes.
      *
      * @param propagationMillis the longest time that a write takes to reach all members if there is no partition
      */
@@ -248,6 +256,19 @@ public final class MergedTopic {
         toExpire.forEach(redundantSinceMillis::remove);
         toExpire.stream().filter(this::isDeletedByThisNode).forEach(staleOwnCells::add);
         return toExpire.stream().filter(cell -> !isDeletedByThisNode(cell)).toList();
+    }
+
+    /** Returns when the next cleanup has work if neither cells nor members change; empty if it never will. */
+    public OptionalLong nextCleanupMillis() {
+        if (!staleOwnCells.isEmpty() && presence.mayWrite()) {
+            return OptionalLong.of(writers.nowMillis());
+        }
+        long expiryMillis = redundantSinceMillis.values().stream()
+                .findFirst()
+                .map(since -> since + writers.propagationMillis())
+                .orElse(CellCleanup.NEVER);
+        long dueMillis = Math.min(expiryMillis, cleanup.nextDueMillis());
+        return dueMillis == CellCleanup.NEVER ? OptionalLong.empty() : OptionalLong.of(dueMillis);
     }
 
     // Writes of the application
@@ -298,7 +319,29 @@ public final class MergedTopic {
                 slot,
                 store.registerOf(slot)
                         .encodeReplacement(
-                                writers.nextDot(writers.ownId()), value, writers::isForgotten, writers::isOld));
+                                writers.nextDot(writers.ownId()),
+                                value,
+                                writers,
+                                writer -> isLongDeleted(slot, writer)));
+    }
+
+    /**
+     * A young node has not seen any writer absent for the forget time, but it can tell that from the age of a delete.
+     */
+    private boolean isLongDeleted(Slot slot, long writer) {
+        WriterPresence.Status status = writers.statusOf(writer);
+        if (replica == null
+                || replica.hasRefusedWrites()
+                || status == WriterPresence.Status.PRESENT
+                || status == WriterPresence.Status.FAILED) {
+            return false;
+        }
+        HashedWrite last = replica.heldWrites().lastWriteOf(slot.cellKey(writer).longHash());
+        if (last == null) {
+            return replica.gcWatermark() > 0; // The delete has been purged.
+        }
+        long ageMillis = writers.nowMillis() - (last.version().timestamp() >> Version.COUNTER_BITS);
+        return last.ended() && ageMillis >= writers.forgetMillis();
     }
 
     private @Nullable PendingWrite removingWrite(Slot slot) {
@@ -308,7 +351,7 @@ public final class MergedTopic {
         }
         // Null if there is no write of another writer to replace; then a plain delete of this node's cell is enough.
         Bytes removal = register.encodeReplacement(
-                writers.nextDot(writers.ownId()), null, writers::isForgotten, writers::isOld);
+                writers.nextDot(writers.ownId()), null, writers, writer -> isLongDeleted(slot, writer));
         Lease lease = removal == null ? null : settings.removalLease();
         return new PendingWrite(slot.cellKey(writers.ownId()), removal, lease, null, /* freesRoom= */ true, false);
     }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegisterCells implements Cells {
 
-    static final RegisterCells EMPTY = new RegisterCells(List.of(), Stream.empty());
+    static final RegisterCells EMPTY = new RegisterCells(List.of());
 
     /**
-     * Maximum number of dots in a context that a new write inherits from an old cell; a larger context is dropped.
+     * Number of dots beyond which a context is pruned when a new write inherits it.
      * Contexts normally shrink when their writers have been absent for long. But a node that writes only soon after its
      * start has not observed any absence for that long, so a series of such nodes would extend a context for ever.
      */
@@ -40,21 +39,20 @@ final class RegisterCells implements Cells {
 
     private final List<RegisterCell> cells;
 
-    /** The writes that have been replaced: those in the contexts of all cells, and held cells that were in one. */
-    private final CausalContext replaced;
-
     private final boolean isShown;
 
     /**
      * A decoded cell.
      *
      * @param value null if the write is a removal
+     * @param isReplaced whether the write is in the context of a cell, or has been
      */
     private record RegisterCell(
             Entry entry,
             Dot dot,
-            List<Dot> context,
-            @Nullable Bytes value) implements Cell {
+            CausalContext context,
+            @Nullable Bytes value,
+            boolean isReplaced) implements Cell {
 
         static RegisterCell decode(Entry entry, Bytes encoded) {
             Unpacker in = new Unpacker(encoded);
@@ -65,48 +63,75 @@ final class RegisterCells implements Cells {
             for (long dotsLeft = header / 2; dotsLeft > 0; dotsLeft--) {
                 context.add(new Dot(in.readFixed64(), in.readVarint()));
             }
-            return new RegisterCell(entry, dot, context, hasValue ? in.readRemaining() : null);
+            return new RegisterCell(
+                    entry,
+                    dot,
+                    context.isEmpty() ? CausalContext.EMPTY : CausalContext.of(context.stream()),
+                    hasValue ? in.readRemaining() : null,
+                    false);
+        }
+
+        RegisterCell replaced(boolean replaced) {
+            return replaced == isReplaced ? this : new RegisterCell(entry, dot, context, value, replaced);
         }
 
         /** Whether this cell replaces another one for the rest of its lifetime. An owned cell may end at any time. */
         boolean replacesUntilEndOf(RegisterCell other) {
             Lease lease = Objects.requireNonNull(other.entry.lease());
             boolean lastsAsLong = !entry.isOwned() && !lease.owned() && !entry.isOverAt(lease.endMillis() - 1);
-            return lastsAsLong
-                    && context.stream()
-                            .anyMatch(dot -> dot.writer() == other.dot.writer() && dot.number() >= other.dot.number());
+            return lastsAsLong && context.covers(other.dot);
         }
 
         /** Tests every writer, so that the waiting times for them run together. */
         boolean allContextWritersMatch(LongPredicate condition) {
-            return context.stream().mapToLong(Dot::writer).filter(condition).count() == context.size();
+            return context.dots().mapToLong(Dot::writer).filter(condition).count() == context.size();
         }
     }
 
-    private RegisterCells(List<RegisterCell> cells, Stream<Dot> replacedEarlier) {
-        this.cells = cells;
-        this.replaced =
-                CausalContext.of(Stream.concat(replacedEarlier, cells.stream().flatMap(cell -> cell.context.stream())));
-        this.isShown = cells.stream().anyMatch(this::isSibling);
+    private RegisterCells(List<RegisterCell> cells) {
+        this.cells = List.copyOf(cells);
+        this.isShown = cells.stream().anyMatch(RegisterCells::isSibling);
+    }
+
+    private static boolean isInAnyContext(Dot write, List<RegisterCell> cells) {
+        return cells.stream().anyMatch(cell -> cell.context.covers(write));
     }
 
     /**
      * A cell stays replaced when the one that has replaced it is deleted. That delete relies on a later cell, which a
-     * full node may have refused.
+     * full node may have refused. An owned cell stays replaced until its writer deletes it, or until {@link
+     * #withRestored}.
      */
     @Override
     public RegisterCells with(Slot slot, Entry entry) {
         List<RegisterCell> next = Cell.withEntry(cells, entry, RegisterCell::decode);
-        return new RegisterCells(
-                next,
-                next.stream()
-                        .filter(cell -> !cell.entry.isOwned() && isReplaced(cell))
-                        .map(RegisterCell::dot));
+        Cell.findByWriter(Slot.writerOf(entry.key()), next)
+                .ifPresent(added -> next.replaceAll(cell -> cell.replaced(added.context.covers(cell.dot)
+                        || (cell.isWrittenBy(added.dot.writer()) ? isReplaced(cell.dot) : cell.isReplaced))));
+        return new RegisterCells(next);
+    }
+
+    /** Returns the owned cells that are replaced although the cells that replaced them have ended. */
+    List<Entry> cellsThatOutliveTheirReplacement() {
+        return cells.stream()
+                .filter(cell -> cell.isReplaced && cell.entry.isOwned() && !isInAnyContext(cell.dot, cells))
+                .map(RegisterCell::entry)
+                .toList();
+    }
+
+    /** Returns a copy in which one of the {@link #cellsThatOutliveTheirReplacement} is a sibling again. */
+    RegisterCells withRestored(Entry owned) {
+        return new RegisterCells(cells.stream()
+                .map(cell -> cell.entry.equals(owned) ? cell.replaced(false) : cell)
+                .toList());
     }
 
     @Override
     public RegisterCells without(Slot slot, Entry cell) {
-        return new RegisterCells(Cell.withEntry(cells, cell.over(), RegisterCell::decode), Stream.empty());
+        List<RegisterCell> rest = Cell.withEntry(cells, cell.over(), RegisterCell::decode);
+        return new RegisterCells(rest.stream()
+                .map(other -> other.replaced(isInAnyContext(other.dot, rest)))
+                .toList());
     }
 
     @Override
@@ -119,30 +144,33 @@ final class RegisterCells implements Cells {
         return isShown;
     }
 
-    private boolean isSibling(RegisterCell cell) {
-        return cell.value != null && cell.entry.isShown() && !isReplaced(cell);
+    private static boolean isSibling(RegisterCell cell) {
+        return cell.value != null && cell.entry.isShown() && !cell.isReplaced;
     }
 
-    private boolean isReplaced(RegisterCell cell) {
-        return replaced.covers(cell.dot);
+    private boolean isReplaced(Dot write) {
+        return isInAnyContext(write, cells)
+                || Cell.findByWriter(write.writer(), cells)
+                        .filter(held -> held.isReplaced && held.dot.number() >= write.number())
+                        .isPresent();
     }
 
     @Override
     public boolean isAnyReplacedBy(Slot slot, Entry entry) {
         RegisterCells after = with(slot, entry);
-        return cells.stream().anyMatch(cell -> !isReplaced(cell) && after.isReplaced(cell));
+        return cells.stream().anyMatch(cell -> !cell.isReplaced && after.isReplaced(cell.dot));
     }
 
     /** Whether a held cell replaces a cell that has been deleted. */
     boolean replaces(Entry deleted) {
-        return isReplaced(RegisterCell.decode(deleted, Objects.requireNonNull(deleted.value())));
+        return isReplaced(RegisterCell.decode(deleted, Objects.requireNonNull(deleted.value())).dot);
     }
 
     /** Returns the encoded list of siblings, in the order of their versions; null if there are none. */
     @Override
     public @Nullable Bytes mergedValue() {
         List<Bytes> siblings = cells.stream()
-                .filter(this::isSibling)
+                .filter(RegisterCells::isSibling)
                 .sorted(Comparator.comparing(cell -> cell.entry.version()))
                 .flatMap(cell -> Stream.ofNullable(cell.value))
                 .toList();
@@ -153,7 +181,7 @@ final class RegisterCells implements Cells {
     @Override
     public List<Entry> redundantCells(Slot slot) {
         return cells.stream()
-                .filter(cell -> cell.entry.expires() && isReplaced(cell))
+                .filter(cell -> cell.entry.expires() && cell.isReplaced)
                 .map(RegisterCell::entry)
                 .toList();
     }
@@ -170,17 +198,19 @@ final class RegisterCells implements Cells {
      * seen it.
      *
      * @param value the new value; null for a removal
-     * @param isForgotten tests whether no cell of a writer can arrive any more; then its dots are not inherited
-     * @param isOld tests whether a cell is so old that all cells that it has replaced are held here or deleted
+     * @param isLongDeleted tests whether the cell of a departed writer was deleted long ago
      * @return null for a removal whose context would be empty, since deleting the writer's own cell is enough
      */
     @Nullable
-    Bytes encodeReplacement(Dot write, @Nullable Bytes value, LongPredicate isForgotten, Predicate<Entry> isOld) {
+    Bytes encodeReplacement(Dot write, @Nullable Bytes value, Writers writers, LongPredicate isLongDeleted) {
         Map<Long, Long> context = new TreeMap<>();
         for (RegisterCell cell : cells) {
-            boolean dropsContext = cell.context.size() > MAX_INHERITED_DOTS && isOld.test(cell.entry);
-            cell.context.stream()
-                    .filter(dot -> !dropsContext && !isForgotten.test(dot.writer()))
+            boolean isLarge = cell.context.size() > MAX_INHERITED_DOTS;
+            boolean dropsContext = isLarge && writers.isOld(cell.entry);
+            cell.context
+                    .dots()
+                    .filter(dot -> !dropsContext && !writers.isForgotten(dot.writer()))
+                    .filter(dot -> !(isLarge && isLongDeleted.test(dot.writer())))
                     .forEach(dot -> context.merge(dot.writer(), dot.number(), Math::max));
             if (cell.entry.isShown()) {
                 context.merge(cell.dot.writer(), cell.dot.number(), Math::max);
@@ -197,7 +227,7 @@ final class RegisterCells implements Cells {
     Bytes encodeSibling(Dot write, Bytes value) {
         Map<Long, Long> context = new TreeMap<>();
         Cell.findByWriter(write.writer(), cells)
-                .ifPresent(previous -> previous.context.forEach(dot -> context.put(dot.writer(), dot.number())));
+                .ifPresent(previous -> previous.context.dots().forEach(dot -> context.put(dot.writer(), dot.number())));
         return encode(write, context, value);
     }
 
@@ -218,7 +248,7 @@ final class RegisterCells implements Cells {
     List<Entry> deletableCells(LongPredicate isSettled) {
         boolean onlyRemovals = cells.stream().noneMatch(cell -> cell.value != null);
         return cells.stream()
-                .filter(cell -> isReplaced(cell) || (onlyRemovals && cell.allContextWritersMatch(isSettled)))
+                .filter(cell -> cell.isReplaced || (onlyRemovals && cell.allContextWritersMatch(isSettled)))
                 .map(RegisterCell::entry)
                 .toList();
     }

@@ -38,6 +38,13 @@ final class RegisterCleanup implements CellCleanup {
     /** The cells that a member has deleted without having seen them, by cell key. */
     private final Map<Bytes, Entry> toRestore = new LinkedHashMap<>();
 
+    /**
+     * The owned cells of present writers whose replacement has ended, by cell key; oldest first. A writer that has seen
+     * the replacement deletes its cell. Otherwise it still shows the value, and after the settle time this node does so
+     * again.
+     */
+    private final Map<Bytes, Candidate> awaitingDelete = new LinkedHashMap<>();
+
     RegisterCleanup(MergedStore store, Writers writers) {
         this.store = store;
         this.writers = writers;
@@ -49,6 +56,12 @@ final class RegisterCleanup implements CellCleanup {
             candidates.remove(entry.key());
         } else {
             toRestore.remove(entry.key());
+        }
+        awaitingDelete.remove(entry.key());
+        for (Entry cell : store.registerOf(slot).cellsThatOutliveTheirReplacement()) {
+            if (cell.isShown()) {
+                awaitingDelete.putIfAbsent(cell.key(), new Candidate(slot, cell, writers.nowMillis()));
+            }
         }
         // Whether writers are settled is checked later, when the waiting time has passed.
         for (Entry cell : store.registerOf(slot).deletableCells(writer -> true)) {
@@ -62,6 +75,39 @@ final class RegisterCleanup implements CellCleanup {
     private void restartWaiting(Slot slot, Entry cell) {
         candidates.remove(cell.key());
         candidates.put(cell.key(), new Candidate(slot, cell, writers.nowMillis()));
+    }
+
+    @Override
+    public void releaseKeptCells() {
+        for (Candidate overdue : waitingFor(writers.settleMillis(), awaitingDelete)) {
+            awaitingDelete.remove(overdue.cell.key());
+            RegisterCells register = store.registerOf(overdue.slot);
+            if (register.cellsThatOutliveTheirReplacement().contains(overdue.cell)) {
+                store.replaceRegister(overdue.slot, register.withRestored(overdue.cell), overdue.cell);
+            }
+        }
+    }
+
+    /** Returns one batch of the cells that have waited for at least this long. */
+    private List<Candidate> waitingFor(long millis, Map<Bytes, Candidate> cells) {
+        return cells.values().stream()
+                .takeWhile(candidate -> writers.nowMillis() - candidate.sinceMillis >= millis)
+                .limit(BATCH_SIZE)
+                .toList();
+    }
+
+    @Override
+    public long nextDueMillis() {
+        long releaseMillis = awaitingDelete.values().stream()
+                .findFirst()
+                .map(first -> first.sinceMillis + writers.settleMillis())
+                .orElse(NEVER);
+        if (candidates.isEmpty() || !writers.mayWrite()) {
+            return releaseMillis;
+        }
+        long sinceMillis = candidates.values().iterator().next().sinceMillis;
+        return Math.min(
+                releaseMillis, Math.min(writers.whenCaughtUpSince(sinceMillis), sinceMillis + writers.forgetMillis()));
     }
 
     /**
@@ -106,11 +152,7 @@ final class RegisterCleanup implements CellCleanup {
      */
     private void deleteDueCandidates(List<PendingWrite> writes) {
         long waitMillis = writers.isMembershipStable() ? writers.settleMillis() : writers.forgetMillis();
-        List<Candidate> dueCandidates = candidates.values().stream()
-                .takeWhile(candidate -> writers.nowMillis() - candidate.sinceMillis >= waitMillis)
-                .limit(BATCH_SIZE)
-                .toList();
-        for (Candidate candidate : dueCandidates) {
+        for (Candidate candidate : waitingFor(waitMillis, candidates)) {
             Entry cell = candidate.cell;
             candidates.remove(cell.key());
             RegisterCells register = store.registerOf(candidate.slot);

@@ -35,7 +35,7 @@ record SetCells(HashTrie<Bytes, RegisterCells> registers, int size, long checksu
         return withRegister(slot, registerOf(slot.element()).without(slot, cell));
     }
 
-    private SetCells withRegister(Slot slot, RegisterCells after) {
+    SetCells withRegister(Slot slot, RegisterCells after) {
         int added = (after.isShown() ? 1 : 0) - (registerOf(slot.element()).isShown() ? 1 : 0);
         return new SetCells(
                 registers.with(slot.element(), after.isEmpty() ? null : after),

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>After the <i>forget time</i>, at least 10 minutes, an absent writer or member is no longer waited for.
  * </ul>
  *
- * <p>Times are milliseconds of the node's steady clock. They advance only with each cleanup pass ({@link #startPass}).
+ * <p>Times are milliseconds of the node's steady clock. The membership is sampled by {@link #startPass}, which runs
+ * within a second after each of its changes.
  */
 final class Writers {
 
@@ -52,8 +53,10 @@ final class Writers {
     private long ownId;
     private long absorberId;
 
-    // Sampled at the start of each cleanup pass:
     private long nowMillis;
+
+    // Sampled at the start of each cleanup pass:
+
     private long propagationMillis;
     private int olderMemberCount;
     private int failedMemberCount;
@@ -204,13 +207,21 @@ final class Writers {
      * not changed for the forget time.
      */
     boolean isMembershipStable() {
-        long requiredMillis = failedMemberCount == 0 ? settleMillis() : forgetMillis();
-        return nowMillis - failedCountChangedMillis >= requiredMillis;
+        return nowMillis >= whenMembershipIsStable();
+    }
+
+    long whenMembershipIsStable() {
+        return failedCountChangedMillis + (failedMemberCount == 0 ? settleMillis() : forgetMillis());
+    }
+
+    /** Returns the earliest time at which {@link #hasCaughtUpSince} can be true. */
+    long whenCaughtUpSince(long millis) {
+        return Math.max(millis + settleMillis(), whenMembershipIsStable());
     }
 
     /** Whether all cells that the members held at that time should have arrived, and none was refused. */
     boolean hasCaughtUpSince(long millis) {
-        return nowMillis - millis >= settleMillis() && isMembershipStable() && !hasRefusedCells;
+        return nowMillis >= whenCaughtUpSince(millis) && !hasRefusedCells;
     }
 
     /** Whether this node may have been cut off from some members since it opened the topic. */
@@ -238,6 +249,15 @@ final class Writers {
 
     long nowMillis() {
         return nowMillis;
+    }
+
+    void advanceTo(long millis) {
+        nowMillis = millis;
+    }
+
+    /** See {@link WriterPresence#mayWrite}. */
+    boolean mayWrite() {
+        return presence.mayWrite();
     }
 
     /** Returns the longest time that a write takes to reach all members if there is no partition. */

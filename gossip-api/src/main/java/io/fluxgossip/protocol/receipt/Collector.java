@@ -5,6 +5,7 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.membership.Roster;
@@ -149,7 +150,8 @@ final class Collector {
         boolean hasPurgedRecently = purgedMillis > context.wallMillis() - MIN_PURGED_AGE_MILLIS;
         Map<NodeId, Receipt> all = new HashMap<>(hasPurgedRecently ? Map.of() : receipts);
         all.put(context.self(), Receipt.HELD);
-        KeyFindings replica = new KeyFindings(topic.open.replicaId(), Bytes.EMPTY, 0, List.of());
+        KeyFindings replica = new KeyFindings(
+                KeyComparison.encodeReplicaId(topic.open.confirmableState()), Bytes.EMPTY, 0, List.of());
         MemberReceipts bits = MemberReceipts.of(roster.present().hash(), membersAndSelf(roster, context), all);
         router.answer(
                 request.peer(), new ReceiptAnswer(request.message().number(), Receipt.HELD, 0, replica, false, bits));

@@ -2,11 +2,13 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.SetMultimap;
+import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.membership.KnownNodes;
@@ -80,7 +82,7 @@ public final class Confirmations {
         this.roster = roster;
         this.links = links;
         this.transfer = transfer;
-        agenda = new Agenda(context);
+        agenda = new Agenda(context, Timer.Kind.CONFIRMATIONS, FollowUp.CONFIRMATIONS);
         router = new ReceiptRouter(context, roster, nodes, links, outbox, roundTrips);
         writes = new ReceiptRequester(context, links, outbox, agenda, router);
         states = new StateInquiries(context, roster, nodes, links, transfer, agenda, router);

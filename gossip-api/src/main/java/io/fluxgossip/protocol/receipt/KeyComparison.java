@@ -11,6 +11,7 @@ import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.ConfirmableState;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -52,6 +53,24 @@ final class KeyComparison {
 
     private KeyComparison() {}
 
+    /** Returns the checksum for a message. While dropped values are due, it equals that of no other node. */
+    static long encodeChecksum(ConfirmableState state) {
+        return state.checksum() + saltOfDropped(state);
+    }
+
+    /** Returns the id for a message. A peer discards earlier confirmations when the id changes. */
+    static long encodeReplicaId(ConfirmableState state) {
+        long id = state.writer().generation();
+        for (NodeId owner : state.dueOwners()) {
+            id += 1 + (char) Hashing.hash(owner);
+        }
+        return id;
+    }
+
+    private static long saltOfDropped(ConfirmableState state) {
+        return state.dueOwners().isEmpty() ? 0 : Hashing.hash(state.writer().life());
+    }
+
     /** Returns the checksums of the page that begins at the position {@code from}. */
     static KeyRanges createPage(OpenTopic topic, long from) {
         Replica replica = topic.replica();
@@ -60,7 +79,7 @@ final class KeyComparison {
         KeyRanges layout = new KeyRanges(0, from, width, Collections.nCopies(rangeCount, 0L));
         long[] sums = checksums(topic, layout, replica.heldWrites().lastWritesBetween(from, layout.end()));
         return new KeyRanges(
-                topic.confirmableState(),
+                encodeChecksum(topic.confirmableState()),
                 from,
                 width,
                 LongStream.of(sums).boxed().toList());
@@ -73,8 +92,8 @@ final class KeyComparison {
      */
     static KeyFindings compare(OpenTopic topic, KeyRanges theirs, int maxBytes) {
         Replica replica = topic.replica();
-        long replicaId = topic.replicaId();
-        if (topic.confirmableState() == theirs.state()) {
+        long replicaId = encodeReplicaId(topic.confirmableState());
+        if (encodeChecksum(topic.confirmableState()) == theirs.state()) {
             return new KeyFindings(replicaId, Bytes.EMPTY, KeyRanges.POSITIONS, List.of());
         }
         long end = Math.min(theirs.end(), theirs.from() + widthFor(2 * KEYS_PER_PAGE, replica));
@@ -155,8 +174,7 @@ final class KeyComparison {
      * Returns, for each range, the sum of the hashes of the versions in it. A dropped value makes it match no other.
      */
     private static long[] checksums(OpenTopic topic, KeyRanges ranges, List<HashedWrite> writes) {
-        long saltOfDropped =
-                topic.confirmableState() - topic.replica().fingerprint().state();
+        long saltOfDropped = saltOfDropped(topic.confirmableState());
         long[] sums = new long[ranges.sums().size()];
         Map<NodeId, Long> originHashes = new HashMap<>();
         for (HashedWrite write : writes) {

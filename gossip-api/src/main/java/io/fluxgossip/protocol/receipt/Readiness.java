@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Roster;

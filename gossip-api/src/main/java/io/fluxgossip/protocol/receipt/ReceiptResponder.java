@@ -4,6 +4,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.link.ConnectionPool;
@@ -281,7 +282,11 @@ final class ReceiptResponder {
                 HashedWrite write = request.writes().get(i);
                 missing.set(i, !topic.holds(write) || !isKeyDurable(topic, write));
             }
-            return new KeyFindings(topic.replicaId(), Bytes.wrap(missing.toByteArray()), 0, List.of());
+            return new KeyFindings(
+                    KeyComparison.encodeReplicaId(topic.confirmableState()),
+                    Bytes.wrap(missing.toByteArray()),
+                    0,
+                    List.of());
         }
     }
 }

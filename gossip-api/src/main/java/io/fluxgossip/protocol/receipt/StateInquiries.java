@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.link.ConnectionPool;

@@ -239,7 +239,7 @@ final class StateProof {
         if (isComparing()) {
             // The first request contains only the checksum of the whole state, which is enough if both are equal.
             KeyRanges ranges = memberReplicaId == NONE
-                    ? new KeyRanges(topic.confirmableState(), 0, 1, List.of())
+                    ? new KeyRanges(KeyComparison.encodeChecksum(topic.confirmableState()), 0, 1, List.of())
                     : KeyComparison.createPage(topic, comparedUpTo);
             return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null);
         }

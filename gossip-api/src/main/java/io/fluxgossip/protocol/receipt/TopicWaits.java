@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.SetMultimap;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;

@@ -76,12 +76,8 @@ public final class Capacity {
      * Sets the test for received entries that make others unnecessary, as cells of a merging topic can. Those others
      * are removed soon, so such an entry needs no room, up to the limits of the topic once for each writer.
      */
-    public void setReplacementTest(Predicate<Entry> test) {
+    void setReplacementTest(Predicate<Entry> test) {
         replacesOtherEntries = test;
-    }
-
-    boolean hasReplacementTest() {
-        return replacesOtherEntries != null;
     }
 
     /** Sets the number of other members, each of which may have an entry for a key until it is removed. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ public final class Replica implements Store {
 
     private final String topic;
     private NodeId writer;
+    private TopicKind kind;
     private final KeyIndex keyIndex;
     private final Capacity capacity;
     private final RunMerge merge;
@@ -54,7 +56,9 @@ public final class Replica implements Store {
 
     private final ExpectedPeerState expectedPeerState;
 
-    private Replica(String topic, NodeId self, Limits limits, boolean holdsEvents) {
+    private Replica(String topic, NodeId self, Limits limits, TopicKind kind) {
+        boolean holdsEvents = kind == TopicKind.EVENTS;
+        this.kind = kind;
         this.topic = topic;
         this.writer = self;
         this.keyIndex = new KeyIndex(/* comparesStates= */ !holdsEvents);
@@ -66,23 +70,37 @@ public final class Replica implements Store {
 
     /** Creates an empty replica of a topic that keeps a value for each key. */
     public static Replica empty(TopicConfig config, NodeId self) {
-        return new Replica(config.name(), self, config.limits(), /* holdsEvents= */ false);
+        return new Replica(config.name(), self, config.limits(), TopicKind.VALUES);
     }
 
     /** Creates an empty replica of an event topic. Events expire without a trace, so only digests are compared. */
     public static Replica ofEvents(TopicConfig config, NodeId self) {
-        return new Replica(config.name(), self, config.limits(), /* holdsEvents= */ true);
+        return new Replica(config.name(), self, config.limits(), TopicKind.EVENTS);
     }
 
     /** Creates a replica without limits, to be filled from a journal before the limits of its topic are known. */
     static Replica forRestore(String topic, NodeId self) {
-        Replica replica = new Replica(topic, self, Limits.NONE, /* holdsEvents= */ false);
+        Replica replica = new Replica(topic, self, Limits.NONE, TopicKind.VALUES);
         replica.assumeUnknownDeletes();
         return replica;
     }
 
+    public TopicKind kind() {
+        return kind;
+    }
+
     public boolean holdsEvents() {
-        return merge.holdsEvents();
+        return kind == TopicKind.EVENTS;
+    }
+
+    /**
+     * Declares the entries to be cells. A journal is read before that is known.
+     *
+     * @param replacesOtherCells see {@link Capacity#setReplacementTest}
+     */
+    public void becomeMerging(Predicate<Entry> replacesOtherCells) {
+        kind = TopicKind.MERGING;
+        capacity.setReplacementTest(replacesOtherCells);
     }
 
     void setLimits(Limits limits) {
@@ -250,7 +268,7 @@ public final class Replica implements Store {
     public List<Update> rewind(NodeId origin, long watermark) {
         History history = histories().get(origin);
         List<Update> removed = history == null ? List.of() : keyIndex.rewind(history, watermark);
-        if (!removed.isEmpty() && capacity.hasReplacementTest()) {
+        if (!removed.isEmpty() && kind == TopicKind.MERGING) {
             List.copyOf(histories().values()).stream()
                     .filter(other -> !other.origin().life().equals(writer.life()))
                     .forEach(keyIndex::discardTombstones);
@@ -388,7 +406,7 @@ public final class Replica implements Store {
 
     /** Returns whether a write is a cell that has ended here. The cell that contains it may not have arrived. */
     public boolean isEndedCell(Version version) {
-        return capacity.hasReplacementTest()
+        return kind == TopicKind.MERGING
                 && heldWrites().keyHashOf(version).stream()
                         .anyMatch(keyHash ->
                                 heldWrites().toHashedWrite(keyHash, version).ended());

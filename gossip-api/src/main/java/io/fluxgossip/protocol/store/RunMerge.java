@@ -50,10 +50,6 @@ final class RunMerge {
         this.holdsEvents = holdsEvents;
     }
 
-    boolean holdsEvents() {
-        return holdsEvents;
-    }
-
     /**
      * Merges a segment of another origin's history. A segment that was read from a history contains each key once. If
      * another one contains a key twice, the later write wins.

@@ -1,7 +1,6 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Alarm;
@@ -10,9 +9,11 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.Replica;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,18 @@ public final class DroppedValues {
     private final Alarm alarm;
     private int attempts;
 
+    /** Whether values were due at the last check. Otherwise none are, and no history has to be read. */
+    private boolean isFetching;
+
+    /** A request for the state after a digest. */
+    public sealed interface Request {
+        Digest known();
+    }
+
+    public record FromOwner(NodeId owner, Digest known) implements Request {}
+
+    public record FromAnyPeer(Digest known) implements Request {}
+
     DroppedValues(CoreContext context, String topic, Replica replica, Peers peers) {
         this.replica = replica;
         this.peers = peers;
@@ -45,20 +58,17 @@ public final class DroppedValues {
 
     /** Whether values of a present owner may be missing. */
     public boolean areDue() {
-        return alarm.isArmed() && due().findAny().isPresent();
+        return isFetching && due().findAny().isPresent();
     }
 
-    /** Returns a small hash of the owners whose values may be missing; 0 if there are none. */
-    int hashOfDue() {
-        return alarm.isArmed()
-                ? due().mapToInt(history -> 1 + (char) Hashing.hash(history.origin()))
-                        .sum()
-                : 0;
+    /** Returns the present owners whose values may be missing. */
+    List<NodeId> dueOwners() {
+        return isFetching ? due().map(History::origin).toList() : List.of();
     }
 
     /** Whether this write may be a value of a present owner that is held without the value. */
     public boolean mayLack(Version version) {
-        return alarm.isArmed()
+        return isFetching
                 && peers.isPresent(version.origin())
                 && replica.heldWrites().mayHaveDropped(version);
     }
@@ -66,29 +76,41 @@ public final class DroppedValues {
     /** Schedules the fetching if an owner with dropped values is present. */
     public void scheduleIfDue() {
         if (!replica.holdsEvents() && due().findAny().isPresent()) {
+            isFetching = true;
             alarm.arm(1);
         }
     }
 
     /**
-     * Handles the timer: returns the digest with which to request the state of each owner that has returned. Returns
-     * none while the topic is refusing entries. Owners may be out of reach, so every other attempt has one digest for
-     * all of them, under the id of this node, which stands for any peer.
+     * Handles the timer, and returns the requests to send; none while the topic is refusing entries. Owners may be out
+     * of reach, so every other attempt goes to any peer.
      */
-    public Map<NodeId, Digest> dueRequests() {
+    public List<Request> beginAttempt() {
         alarm.onFired();
-        Map<NodeId, Digest> requests = new TreeMap<>();
-        due().forEach(history -> {
+        List<History> due = due().toList();
+        isFetching = !due.isEmpty();
+        if (isFetching) {
             alarm.arm(RETRY_MILLIS << Math.min(5, attempts / 4));
-            if (!replica.capacity().hasRefusedForRoom()) {
-                NodeId source = (attempts % 2 == 0 ? history.origin() : replica.writer()).life();
-                NavigableMap<NodeId, Long> known = new TreeMap<>(
-                        requests.getOrDefault(source, replica.knownDigest()).watermarks());
-                known.merge(history.origin(), history.droppedAfter(), Math::min);
-                requests.put(source, new Digest(known));
-            }
-        });
-        attempts = requests.isEmpty() ? 0 : attempts + 1;
+        }
+        if (!isFetching || replica.capacity().hasRefusedForRoom()) {
+            attempts = 0;
+            return List.of();
+        }
+        attempts++;
+        if (attempts % 2 == 0) {
+            return List.of(new FromAnyPeer(knownBefore(due)));
+        }
+        List<Request> requests = new ArrayList<>();
+        due.stream()
+                .collect(Collectors.groupingBy(history -> history.origin().life(), TreeMap::new, Collectors.toList()))
+                .forEach((owner, histories) -> requests.add(new FromOwner(owner, knownBefore(histories))));
         return requests;
+    }
+
+    /** Returns the digest with the watermarks of these histories lowered to before their dropped values. */
+    private Digest knownBefore(List<History> histories) {
+        NavigableMap<NodeId, Long> known = new TreeMap<>(replica.knownDigest().watermarks());
+        histories.forEach(history -> known.merge(history.origin(), history.droppedAfter(), Math::min));
+        return new Digest(known);
     }
 }

@@ -4,7 +4,6 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;
 import java.util.HashMap;
 import java.util.List;
@@ -149,9 +148,9 @@ public final class Following {
     }
 
     private void report(List<Update> updates) {
-        topic.onUpdates(updates);
-        if (!topic.isBuiltIn()) {
-            context.add(new Effect.Changed(topic.name(), updates));
+        topic.commit(updates);
+        if (updates.isEmpty()) {
+            topic.reportChangedDigest();
         }
     }
 }

@@ -1,13 +1,11 @@
 package io.fluxgossip.protocol.topic;
 
-import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Hashing;
-import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
@@ -30,25 +28,15 @@ import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One open topic in the core: its {@link Replica}, its current mode, and all other state that the protocol keeps
- * for it. Writes, pushes and exchanges change the replica and then call {@link #onUpdates}, which passes the
- * updates to the parts that follow the entries:
+ * One open topic in the core: its {@link Replica}, its current mode, and all other state that the protocol keeps for
+ * it. Writes, pushes and exchanges change the replica and then call {@link #commit}, which passes the updates to the
+ * {@link Retention}, to the {@link JournalCursor} of a durable topic, and to the subscribers.
  *
- * <ul>
- *   <li>{@link Tombstones} purges old deletes;
- *   <li>{@link Expiries} ends lifetimes;
- *   <li>{@link OwnedEntries} hides and expires the values of absent owners;
- *   <li>the {@link JournalCursor} of a durable topic tracks what must be stored.
- * </ul>
- *
- * <p>An event topic has {@link KeptEvents} instead of these four. The class also checks the rights of peers, and builds
+ * <p> The class also checks the rights of peers, and builds
  * the requests with which exchanges compare it. A <i>fingerprint</i> is a pair of hashes: one of the watermarks, and
  * one of the state, that is, of the last write to each key.
  */
@@ -70,25 +58,16 @@ public final class OpenTopic {
     private final PushCounts pushCounts = new PushCounts();
     private final MissingUpdates missingUpdates;
     private final AgreementState agreement;
-    private final Tombstones tombstones;
+    private final Retention retention;
+    private final LeasesSinceClockStep leasesSinceClockStep;
 
-    /** The retained events of an event topic; null for other topics. */
-    private final @Nullable KeptEvents events;
-
-    private final Expiries expiries;
     private final DroppedValues droppedValues;
-    private final OwnedEntries owned;
+
     private final Room room;
     private final Following following;
 
     /** The position of the journal; null if the topic is not durable. */
     private @Nullable JournalCursor journal;
-
-    /**
-     * The ends of the lifetimes that began after a step of the clock whose cause is still undecided, by key. See
-     * {@link #onClockStepDecided}.
-     */
-    private final Map<Bytes, Long> leaseEndsSinceClockStep = new LinkedHashMap<>();
 
     /** Runs after the next change; null if nothing waits for one. */
     private @Nullable Runnable changeWaiter;
@@ -110,12 +89,14 @@ public final class OpenTopic {
         this.missingUpdates = new MissingUpdates(context, answerTimes, config.name(), replica);
         this.agreement =
                 new AgreementState(context, config.name(), peers.withoutObservers(), replica, this::intervalMillis);
-        this.tombstones = new Tombstones(context, config, replica);
-        this.events = replica.holdsEvents() ? new KeptEvents(context, config, replica, peers) : null;
-        this.expiries = new Expiries(context, config.name(), replica);
         this.droppedValues = new DroppedValues(context, config.name(), replica, peers);
-        this.owned = new OwnedEntries(context, config.name(), replica, peers);
-        this.room = new Room(context, config.name(), replica, peers, owned, expiries, this::onUpdates);
+        this.retention = switch (replica.kind()) {
+            case VALUES, MERGING -> new StateRetention(context, config, replica, peers, droppedValues);
+            case EVENTS ->
+                new EventRetention(new KeptEvents(context, config, replica, peers, this::reportChangedDigest), replica);
+        };
+        this.leasesSinceClockStep = new LeasesSinceClockStep(replica);
+        this.room = new Room(context, config.name(), replica, peers, retention, this::commit);
         this.following = new Following(context, this);
         this.mode = config.mode();
         this.peers = peers;
@@ -123,10 +104,11 @@ public final class OpenTopic {
         replica.setMembers(new Members());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
-        if (config.isDurable()) {
-            replica.assumeUnknownDeletes();
-            tombstones.assumeMissedDeletes();
-            trackRestoredEntries();
+        if (config.isDurable() && retention instanceof StateRetention state) {
+            state.trackRestoredEntries();
+            if (context.physicalClock().isStepUndecided()) {
+                replica.tombstonesAndExpiring().forEach(entry -> leasesSinceClockStep.track(Update.of(entry, null)));
+            }
         }
     }
 
@@ -139,18 +121,8 @@ public final class OpenTopic {
 
         @Override
         public boolean mayHaveMissedDeletes() {
-            return tombstones.mayHaveMissedDeletes() && !context.isObserver();
+            return retention.mayHaveMissedDeletes() && !context.isObserver();
         }
-    }
-
-    /** Schedules the expiry and purging of entries that were read from a journal, as for received ones. */
-    private void trackRestoredEntries() {
-        replica.onMembersChanged(peers.all(), List.of());
-        onUpdates(replica.tombstonesAndExpiring().stream()
-                .map(entry -> Update.of(entry, null))
-                .toList());
-        owned.recheckAll();
-        droppedValues.scheduleIfDue();
     }
 
     /** Starts to track the changes that a journal must store, and returns the cursor from which it reads them. */
@@ -181,12 +153,7 @@ public final class OpenTopic {
      * qualifies. An event only needs to have been received.
      */
     public boolean holds(HashedWrite write) {
-        if (events != null) {
-            return events.hasReceived(write.version());
-        }
-        return write.keyHash() == HashedWrite.UNKNOWN_KEY
-                ? replica.containsVersion(write.version()) && !droppedValues.mayLack(write.version())
-                : replica.heldWrites().holds(write);
+        return retention.holds(write);
     }
 
     /** Returns why this node lacks a write that a peer holds, as the receipt for that write. */
@@ -195,10 +162,7 @@ public final class OpenTopic {
         if (!mayWrite(peer)) {
             return Receipt.FORBIDDEN;
         }
-        boolean isMissedEvent = events != null && replica.watermark(version.origin()) >= version.timestamp();
-        boolean isDroppedForGood =
-                droppedValues.mayLack(version) && replica.capacity().hasRefusedForRoom();
-        if (isMissedEvent || isDroppedForGood || replica.heldWrites().hasRefused(write)) {
+        if (retention.hasGivenUp(version) || replica.heldWrites().hasRefused(write)) {
             return Receipt.FULL;
         }
         if (version.timestamp() > context.maxTimestamp()) {
@@ -207,35 +171,17 @@ public final class OpenTopic {
         return replica.hasGap(version.origin()) ? Receipt.GAP : Receipt.BEHIND;
     }
 
-    /** Returns the sum of the state for inquiries. It equals that of no other node while dropped values are due. */
-    public long confirmableState() {
-        return replica.fingerprint().state() + (droppedValues.areDue() ? Hashing.hash(context.self()) : 0);
-    }
-
-    /** Identifies what confirmations apply to. It changes when the topic is reopened, or dropped values become due. */
-    public long replicaId() {
-        return writer().generation() + droppedValues.hashOfDue();
+    /** Returns what this node reports of its state to an inquiry. */
+    public ConfirmableState confirmableState() {
+        return new ConfirmableState(writer(), replica.fingerprint().state(), droppedValues.dueOwners());
     }
 
     /** Updates recipients, owners and tombstones after members have joined or departed. */
     public void onMembersChanged() {
-        if (config.isDurable() && !peers.observers().containsAll(peers.arrived())) {
-            tombstones.assumeMissedDeletes();
-        }
         holders.onMembersChanged();
         replica.onMembersChanged(peers.arrived(), peers.departed());
         replica.capacity().setPeerCount(peers.size());
-        peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
-        if (owned.onMembersChanged()) {
-            List<Update> updates = owned.processDue();
-            onUpdates(updates);
-            if (!updates.isEmpty()) {
-                context.add(new Effect.Changed(name(), updates));
-            }
-        }
-        if (!peers.arrived().isEmpty()) {
-            droppedValues.scheduleIfDue();
-        }
+        commitIfAny(retention.onMembersChanged());
     }
 
     /** Whether the node of an origin has left or failed, which hides the values that it owns. */
@@ -289,8 +235,8 @@ public final class OpenTopic {
         }
         if (!isOpen) {
             agreement.onClosedAtPeer(peer);
-        } else if (hadItClosed && config.isDurable() && !peers.observers().contains(peer)) {
-            tombstones.assumeMissedDeletes();
+        } else if (hadItClosed && !peers.observers().contains(peer)) {
+            retention.onOpenedAtMember();
         }
         return true;
     }
@@ -350,7 +296,7 @@ public final class OpenTopic {
 
     /** Removes the writes of an origin after a watermark, and returns the updates. */
     List<Update> rewind(NodeId origin, long watermark) {
-        return events == null ? replica.rewind(origin, watermark) : events.discardHistory(origin);
+        return retention.rewind(origin, watermark);
     }
 
     /** Returns the part that restores the values of owners that have returned. */
@@ -360,21 +306,12 @@ public final class OpenTopic {
 
     /** Returns the senders of an event topic; must not be called for other topics. */
     public Senders senders() {
-        return Objects.requireNonNull(events, "only an event topic has senders").senders();
+        return ((EventRetention) retention).events().senders();
     }
 
     /** Returns {@link Senders#ageOfAwaitedEvents}; 0 for a topic that holds no events. */
     public long ageOfAwaitedEvents() {
-        return events == null ? 0 : senders().ageOfAwaitedEvents();
-    }
-
-    /** Purges old tombstones, or the senders of events that have been gone for a day. */
-    public void collectGarbage() {
-        if (events == null) {
-            tombstones.collectGarbage();
-        } else {
-            events.purgeDepartedSenders();
-        }
+        return replica.holdsEvents() ? senders().ageOfAwaitedEvents() : 0;
     }
 
     // Mode
@@ -452,124 +389,93 @@ public final class OpenTopic {
 
     /** Whether owned values are still to be hidden or shown after a change of the members. */
     public boolean isUpdatingOwnedValues() {
-        return owned.hasDueKeys();
+        return retention.isUpdatingOwnedValues();
     }
 
     /**
-     * Passes updates of the replica to the journal, schedules their expiry and purging, and schedules a check for room
-     * if entries were refused.
+     * Passes updates of the replica to the other parts and to the subscribers.
+     *
+     * @param updates empty if entries were refused or only a watermark has changed; subscribers are not notified then
      */
-    public void onUpdates(List<Update> updates) {
+    public void commit(List<Update> updates) {
+        track(updates);
+        report(updates);
+    }
+
+    /** Commits what received segments have changed. Adds the removals of old events that had to make room for them. */
+    public void commitReceived(List<Update> updates) {
+        track(updates);
+        updates.addAll(retention.evictFor(updates));
+        report(updates);
+    }
+
+    private void commitIfAny(List<Update> updates) {
+        if (!updates.isEmpty()) {
+            commit(updates);
+        }
+    }
+
+    /** Notifies subscribers although no entry has changed. Snapshots contain the digest, and events may wait for it. */
+    public void reportChangedDigest() {
+        if (!isBuiltIn()) {
+            context.add(new Effect.Changed(name(), List.of()));
+        }
+    }
+
+    private void report(List<Update> updates) {
+        if (!updates.isEmpty() && !isBuiltIn()) {
+            context.add(new Effect.Changed(name(), updates));
+        }
+    }
+
+    private void track(List<Update> updates) {
         if (changeWaiter != null) {
             changeWaiter.run();
             changeWaiter = null;
         }
         if (context.physicalClock().isStepUndecided()) {
-            updates.forEach(this::trackLeaseSinceClockStep);
+            updates.forEach(leasesSinceClockStep::track);
         }
-        if (events != null) {
-            events.onReplicaChanged(updates);
-            return;
+        if (journal != null) {
+            updates.forEach(journal::rewindIfPassed);
         }
-        for (int i = 0; i < updates.size(); i++) {
-            Update update = updates.get(i);
-            Entry entry = update.entry();
-            if (entry != null && entry.isTombstone() && replica.holds(entry)) {
-                tombstones.add(entry);
-            }
-            if (journal != null) {
-                journal.rewindIfPassed(update);
-            }
-            expiries.onUpdate(update);
-            owned.onUpdate(update);
-        }
-        tombstones.enforceLimitsAndSchedule();
-        room.scheduleCheckIfRefused();
-    }
-
-    /** Remembers a lifetime that an update has started, or forgets the key if its new entry has none. */
-    private void trackLeaseSinceClockStep(Update update) {
-        Lease lease = timedLease(update.entry());
-        Lease before = timedLease(update.previous());
-        if (lease == null) {
-            leaseEndsSinceClockStep.remove(update.key());
-        } else if (before == null || before.endMillis() != lease.endMillis()) {
-            leaseEndsSinceClockStep.put(update.key(), lease.endMillis());
+        retention.onUpdates(updates);
+        if (!replica.holdsEvents()) {
+            room.scheduleCheckIfRefused();
         }
     }
 
-    /** Returns the lease of a value with a lifetime; null for any other entry. */
-    private static @Nullable Lease timedLease(@Nullable Entry entry) {
-        return entry == null || entry.isTombstone() || entry.ttlMillis() == 0 ? null : entry.lease();
-    }
-
-    /**
-     * Handles the decision, made from the clocks of peers, whether a forward step of this node's clock was a suspension
-     * of the machine. If so, the time for lifetimes has just advanced by that duration. Values that arrived after the
-     * step did not live through the suspension, so their ends are postponed by as much.
-     *
-     * @param sleptMillis how long the machine was suspended; 0 if the clock was only set
-     */
+    /** See {@link LeasesSinceClockStep#onStepDecided}. */
     public void onClockStepDecided(long sleptMillis) {
-        if (sleptMillis > 0) {
-            List<Update> postponed = new ArrayList<>();
-            leaseEndsSinceClockStep.forEach((key, endMillis) -> {
-                Entry held = replica.get(key);
-                Lease lease = timedLease(held);
-                if (held != null && lease != null && lease.endMillis() == endMillis) {
-                    long postponedEndMillis = endMillis + Math.min(sleptMillis, Long.MAX_VALUE - endMillis);
-                    Lease postponedLease =
-                            new Lease(lease.ttlMillis(), postponedEndMillis, lease.owned(), lease.orphaned());
-                    postponed.add(replica.replace(
-                            held,
-                            new Entry(
-                                    key,
-                                    held.value(),
-                                    held.timestamp(),
-                                    held.origin(),
-                                    postponedLease,
-                                    held.seenMillis())));
-                }
-            });
-            onUpdates(postponed);
-            if (!postponed.isEmpty()) {
-                context.add(new Effect.Changed(name(), postponed));
-            }
-        }
-        leaseEndsSinceClockStep.clear();
+        commitIfAny(leasesSinceClockStep.onStepDecided(sleptMillis));
     }
 
-    /**
-     * Removes the oldest events if received ones exceed the limit, and returns those removals; empty for a topic
-     * without events.
-     *
-     * @param updates the updates that the received entries have caused
-     */
-    public List<Update> evictOldestEvents(List<Update> updates) {
-        return events == null ? List.of() : events.makeRoom(KeptEvents.payloadBytesOf(updates));
+    /** Called when the wall clock may have been set or corrected. */
+    public void onClockChecked() {
+        retention.onClockChecked();
     }
 
-    /**
-     * Expires values whose lifetime has ended, hides, shows or expires owned values, and returns the updates.
-     *
-     * @param atMillis the time for which the expired timer was armed; 0 if the call is not for a certain lifetime
-     */
-    public List<Update> expireDue(long atMillis) {
-        List<Update> expired = events == null ? expiries.expireDue(atMillis) : events.expireDueEvents(atMillis);
-        expired.addAll(owned.processDue());
-        onUpdates(expired);
-        return expired;
+    void onClosed() {
+        retention.close();
+    }
+
+    /** See {@link Retention#expireDue}. */
+    public void expireDue(long timerMillis) {
+        commit(retention.expireDue(timerMillis));
     }
 
     /**
      * Expires cells of a merging topic (the entries from which a value such as a counter is merged) that other cells
-     * already include, and returns the updates. Cells that are no longer held are skipped.
+     * already include. Cells that are no longer held are skipped.
      */
-    public List<Update> expireCells(List<Entry> values) {
-        List<Update> expired =
-                values.stream().filter(replica::holds).map(replica::expire).toList();
-        onUpdates(expired);
-        return expired;
+    public void expireCells(List<Entry> cells) {
+        List<Update> expired = new ArrayList<>();
+        for (Entry cell : cells) {
+            if (replica.holds(cell)) {
+                expired.add(replica.expire(cell));
+            }
+        }
+        commit(expired);
     }
 
     // Digests

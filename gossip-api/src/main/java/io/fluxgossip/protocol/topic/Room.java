@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
@@ -30,12 +29,11 @@ public final class Room {
     private static final int REFETCH_DIVISOR = 16;
 
     private final CoreContext context;
-    private final String topic;
+
     private final Replica replica;
     private final Peers peers;
-    private final OwnedEntries owned;
-    private final Expiries expiries;
-    private final Consumer<List<Update>> onUpdates;
+    private final Retention retention;
+    private final Consumer<List<Update>> commit;
     private final Alarm alarm;
 
     /** Number of consecutive checks that found too little room, and the time of the last one. */
@@ -43,22 +41,20 @@ public final class Room {
 
     private long lastRoomCheckMillis;
 
-    /** @param onUpdates passes changes of the replica to the other parts of the topic */
+    /** @param commit see {@link OpenTopic#commit} */
     Room(
             CoreContext context,
             String topic,
             Replica replica,
             Peers peers,
-            OwnedEntries owned,
-            Expiries expiries,
-            Consumer<List<Update>> onUpdates) {
+            Retention retention,
+            Consumer<List<Update>> commit) {
         this.context = context;
-        this.topic = topic;
+
         this.replica = replica;
         this.peers = peers;
-        this.owned = owned;
-        this.expiries = expiries;
-        this.onUpdates = onUpdates;
+        this.retention = retention;
+        this.commit = commit;
         this.alarm = new Alarm(context, Timer.of(Timer.Kind.ROOM_CHECK, topic));
     }
 
@@ -90,7 +86,7 @@ public final class Room {
             Capacity.Need need = replica.capacity().needOf(write.key(), write.payloadBytes());
             boolean lacksRoom = refused.limit() != WriteRefusedException.Limit.MAX_ENTRY_BYTES;
             if (!lacksRoom || !makeRoom(need)) {
-                boolean willExpire = replica.holdsEvents() || expiries.hasValuesWithLifetime();
+                boolean willExpire = retention.hasExpiringEntries();
                 boolean waitingHelps = willExpire && replica.capacity().fitsAlone(write.payloadBytes());
                 throw waitingHelps ? refused.untilValuesExpire() : refused;
             }
@@ -103,10 +99,9 @@ public final class Room {
     }
 
     private boolean dropHiddenUntil(BooleanSupplier hasRoom) {
-        List<Update> dropped = owned.dropHiddenUntil(hasRoom);
+        List<Update> dropped = retention.dropHiddenUntil(hasRoom);
         if (!dropped.isEmpty()) {
-            onUpdates.accept(dropped);
-            context.add(new Effect.Changed(topic, dropped));
+            commit.accept(dropped);
         }
         return hasRoom.getAsBoolean();
     }
@@ -135,7 +130,7 @@ public final class Room {
         } else if (Integer.bitCount(roomChecks) == 1 && (capacity.hasRoomForRefused(1) || replica.areRefusalsStale())) {
             replica.forgetRefused();
         }
-        onUpdates.accept(List.of()); // schedules the next check if room is still lacking
+        commit.accept(List.of()); // schedules the next check if room is still lacking
     }
 
     /** Returns how much this node holds if it has refused writes; null otherwise. */

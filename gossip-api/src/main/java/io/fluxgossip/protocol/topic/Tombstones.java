@@ -3,10 +3,9 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Alarm;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
-import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,7 +29,7 @@ import java.util.Iterator;
  */
 public final class Tombstones {
 
-    /** Longest time between two checks while there are tombstones. */
+    /** Time from a change until the next check, so that one check serves many changes. */
     private static final long CHECK_MILLIS = 1_000;
 
     /** Number of tombstones that are processed at once. The rest follows a moment later, after other work. */
@@ -58,10 +57,10 @@ public final class Tombstones {
     /** The tombstones that still have their keys, in the order of their arrival. */
     private final Deque<KeyedTombstone> keyedTombstones = new ArrayDeque<>();
 
-    private final Alarm alarm;
+    private final Agenda.Task check;
 
-    /** Whether the last check left due tombstones unprocessed, so that the next one follows at once. */
-    private boolean hasBacklog;
+    /** The wall-clock time at which the oldest tombstone is purged, as of the last check. */
+    private long nextPurgeWallMillis = Agenda.NEVER;
 
     /** The GC watermark of the replica when it was last checked. */
     private long lastGcWatermark;
@@ -79,7 +78,7 @@ public final class Tombstones {
         this.context = context;
         this.config = config;
         this.replica = replica;
-        this.alarm = new Alarm(context, Timer.of(Timer.Kind.GARBAGE_COLLECTION, config.name()));
+        this.check = context.garbageCollection().task(this::collectGarbage);
     }
 
     /** Tracks a new tombstone, of a delete or of an expired value. Purges it at once if it is already too old. */
@@ -107,8 +106,8 @@ public final class Tombstones {
     void enforceLimitsAndSchedule() {
         enforceLimits();
         checkGcWatermark();
-        if (!alarm.isArmed() && (!keyedTombstones.isEmpty() || replica.dormantCount() > 0)) {
-            alarm.arm(hasBacklog ? 1 : Math.min(stepMillis(), CHECK_MILLIS));
+        if (!keyedTombstones.isEmpty() || replica.dormantCount() > 0) {
+            check.runAt(context.nowMillis() + Math.min(stepMillis(), CHECK_MILLIS));
         }
     }
 
@@ -126,9 +125,9 @@ public final class Tombstones {
         return Math.max(1, config.tombstoneTtl().toMillis() / STEPS_PER_TTL);
     }
 
-    /** Runs the periodic check: makes the due tombstones dormant, and purges the old ones, one batch of each. */
+    /** Runs the check: makes the due tombstones dormant, and purges the old ones, one batch of each. */
     public void collectGarbage() {
-        alarm.onFired();
+        check.cancel();
         long cutoffMillis = purgeCutoffMillis();
         int dropped = dropKeys(cutoffMillis);
         long cutoffTimestamp = cutoffMillis << Version.COUNTER_BITS;
@@ -138,14 +137,59 @@ public final class Tombstones {
                 ? Math.min(cutoffTimestamp, replica.timestampCoveringOldestDormant(MAX_PER_BATCH))
                 : cutoffTimestamp;
         purgeUpTo(batchEndTimestamp);
-        hasBacklog = dropped == MAX_PER_BATCH || batchEndTimestamp < cutoffTimestamp;
-        enforceLimitsAndSchedule();
+        enforceLimits();
+        checkGcWatermark();
+        if (dropped == MAX_PER_BATCH || batchEndTimestamp < cutoffTimestamp) {
+            check.runIn(1);
+        } else {
+            scheduleNextDue();
+        }
+    }
+
+    private void scheduleNextDue() {
+        long oldestMillis = keyedTombstones.stream()
+                .mapToLong(tombstone -> tombstone.entry().writtenMillis() + 1)
+                .min()
+                .orElse(Agenda.NEVER);
+        if (replica.dormantCount() > 0) {
+            oldestMillis = Math.min(
+                    oldestMillis, ((replica.timestampCoveringOldestDormant(1) - 1) >> Version.COUNTER_BITS) + 1);
+        }
+        nextPurgeWallMillis = oldestMillis == Agenda.NEVER ? Agenda.NEVER : whenCutoffReaches(oldestMillis);
+        onClockChecked();
+        if (!keyedTombstones.isEmpty()) {
+            scheduleIn(keyedTombstones.getFirst().sinceMillis() + keyRetentionMillis() - context.nowMillis());
+        }
+    }
+
+    /** Returns the wall-clock time from which {@link #purgeCutoffMillis} is at least this time. */
+    private long whenCutoffReaches(long millis) {
+        long nextStepMillis = millis + Math.floorMod(-millis, stepMillis());
+        return nextStepMillis + Math.min(config.tombstoneTtl().toMillis(), Long.MAX_VALUE / 2);
+    }
+
+    /** Brings the next purge forward if the wall clock has been set ahead. */
+    void onClockChecked() {
+        if (nextPurgeWallMillis != Agenda.NEVER) {
+            scheduleIn(nextPurgeWallMillis - context.wallMillis());
+        }
+    }
+
+    private void scheduleIn(long millis) {
+        check.runAt(context.nowMillis() + Math.max(millis, Math.min(stepMillis(), CHECK_MILLIS)));
+    }
+
+    void close() {
+        check.cancel();
+    }
+
+    private long keyRetentionMillis() {
+        return Math.min(MAX_KEY_RETENTION_MILLIS, config.tombstoneTtl().toMillis() / 2);
     }
 
     /** Makes up to one batch of due tombstones dormant, and returns their number. */
     private int dropKeys(long cutoffMillis) {
-        long retentionMillis =
-                Math.min(MAX_KEY_RETENTION_MILLIS, config.tombstoneTtl().toMillis() / 2);
+        long retentionMillis = keyRetentionMillis();
         int dropped = 0;
         Iterator<KeyedTombstone> iterator = keyedTombstones.iterator();
         while (iterator.hasNext() && dropped < MAX_PER_BATCH) {

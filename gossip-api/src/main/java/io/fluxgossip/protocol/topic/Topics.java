@@ -34,6 +34,7 @@ public final class Topics {
     public void remove(OpenTopic topic) {
         reopenedWriters.onTopicClosed(topic);
         byName.remove(topic.name());
+        topic.onClosed();
     }
 
     public boolean contains(String name) {

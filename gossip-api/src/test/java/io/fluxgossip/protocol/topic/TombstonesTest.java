@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.store.Replica;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -72,6 +73,7 @@ class TombstonesTest {
         }
 
         List<Long> armed() {
+            context.garbageCollection().run();
             return context.takeEffects().stream()
                     .map(Effect.Arm.class::cast)
                     .filter(arm -> arm.timer().kind() == Timer.Kind.GARBAGE_COLLECTION)
@@ -161,11 +163,19 @@ class TombstonesTest {
         Node node = new Node(TOPIC);
         node.delete("k");
         node.delete("l");
-        assertThat(node.armed()).containsExactly(1_000L);
-        node.collectAt(40_000);
-        assertThat(node.armed()).as("dormant ones among them").containsExactly(1_000L);
-        node.collectAt(2 * TTL);
-        assertThat(node.armed()).isEmpty();
+        List<Long> delays = new ArrayList<>();
+        long millis = 0;
+        for (List<Long> armed = node.armed(); !armed.isEmpty() && millis < 2 * TTL; armed = node.armed()) {
+            assertThat(armed).hasSize(1);
+            delays.addAll(armed);
+            millis += armed.get(0);
+            node.at(millis);
+            node.context.garbageCollection().onTimer(START + millis);
+        }
+
+        assertThat(delays).startsWith(1_000L).hasSizeLessThan(20);
+        assertThat(millis).isEqualTo(TTL + TTL / 16);
+        assertThat(node.replica.tombstones()).isZero();
     }
 
     // Deletes that members may have missed
@@ -234,6 +244,7 @@ class TombstonesTest {
         node.collectAt(30_000);
         assertThat(node.replica.dormantCount()).isEqualTo(256);
         node.armed();
+        node.context.garbageCollection().onTimer(START + 30_001);
         node.collectAt(30_001);
         assertThat(node.armed()).containsExactly(1L);
         node.collectAt(30_002);

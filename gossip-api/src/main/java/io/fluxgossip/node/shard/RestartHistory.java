@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures how many of the last runs have failed in a row
  * @param failure why the last run has failed; null if it has not
  */
-record Pace(
+record RestartHistory(
         int runs,
         int failures,
         long failingSinceMillis,
@@ -19,7 +19,7 @@ record Pace(
         long startMillis,
         long endMillis) {
 
-    static final Pace NONE = new Pace(0, 0, 0, null, 0, 0);
+    static final RestartHistory NONE = new RestartHistory(0, 0, 0, null, 0, 0);
 
     /** After a run of this length, a failure is followed by the shortest pause. */
     static final long RECOVERY_MILLIS = 30_000;
@@ -32,14 +32,14 @@ record Pace(
 
     private static final Backoff BACKOFF = new Backoff(100, 30_000);
 
-    Pace afterRun(long start, long end, @Nullable Throwable cause) {
-        Pace earlier = start - endMillis < MEMORY_MILLIS && end - start < MEMORY_MILLIS ? this : NONE;
+    RestartHistory afterRun(long start, long end, @Nullable Throwable cause) {
+        RestartHistory earlier = start - endMillis < MEMORY_MILLIS && end - start < MEMORY_MILLIS ? this : NONE;
         boolean isShort = end - start <= (cause == null ? OWN_CHANGE_MILLIS : RECOVERY_MILLIS);
         boolean hasRecovered = cause == null && earlier.failures > 0;
         int shortRuns = isShort && !hasRecovered ? earlier.runs + 1 : 1;
         return cause == null
-                ? new Pace(shortRuns, 0, 0, null, start, end)
-                : new Pace(
+                ? new RestartHistory(shortRuns, 0, 0, null, start, end)
+                : new RestartHistory(
                         shortRuns,
                         earlier.failures + 1,
                         isShort && earlier.failures > 0 ? earlier.failingSinceMillis : end,
@@ -49,9 +49,9 @@ record Pace(
     }
 
     /** A change by somebody else may have removed the cause of the short runs. */
-    Pace afterChange(long nowMillis) {
+    RestartHistory afterChange(long nowMillis) {
         return runs > 0 && nowMillis - startMillis > OWN_CHANGE_MILLIS
-                ? new Pace(1, 0, 0, null, startMillis, endMillis)
+                ? new RestartHistory(1, 0, 0, null, startMillis, endMillis)
                 : this;
     }
 

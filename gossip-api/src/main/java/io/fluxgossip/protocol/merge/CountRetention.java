@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * @param minMinutes twice {@code tombstoneTtl}
  * @param maxInCell largest number of absorbed counts in one cell
  */
-record Retention(long minMinutes, int maxInCell) {
+record CountRetention(long minMinutes, int maxInCell) {
 
     static final int KEPT_APART = 64;
 
@@ -22,8 +22,8 @@ record Retention(long minMinutes, int maxInCell) {
     private static final int COUNT_BYTES = 28;
 
     /** Returns the retention for a topic. Absorbed counts may take half of {@code maxEntryBytes}. */
-    static Retention of(TopicConfig config) {
-        return new Retention(
+    static CountRetention of(TopicConfig config) {
+        return new CountRetention(
                 2 * config.tombstoneTtl().toMinutes(), config.limits().maxEntryBytes() / COUNT_BYTES / 2);
     }
 

@@ -1,8 +1,5 @@
-package io.fluxgossip.protocol.receipt;
+package io.fluxgossip.protocol.context;
 
-import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.FollowUp;
-import io.fluxgossip.protocol.context.Timer;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.NavigableSet;
@@ -10,16 +7,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Runs the tasks of this package at the end of an input or at a time. All share one timer, so they can be cancelled.
+ * Runs tasks at the end of an input or at a time. All share one timer, so they can be cancelled.
  */
-final class Agenda {
+public final class Agenda {
 
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = Long.MAX_VALUE;
 
     /** Longest delay of the timer. Timers are not cancelled, so those for long time limits would pile up. */
     private static final long MAX_DELAY_MILLIS = 10_000;
 
     private final CoreContext context;
+    private final Timer.Kind timerKind;
+    private final FollowUp step;
     private final Set<Task> due = new LinkedHashSet<>();
     private final NavigableSet<Task> timed = new TreeSet<>(
             Comparator.<Task>comparingLong(task -> task.dueMillis).thenComparingLong(task -> task.number));
@@ -27,16 +26,24 @@ final class Agenda {
     private long lastNumber;
     private long timerMillis = NEVER;
 
-    Agenda(CoreContext context) {
+    /**
+     * Creates an empty agenda.
+     *
+     * @param timerKind the timer that the core passes to {@link #onTimer}
+     * @param step the step in which the core calls {@link #run}
+     */
+    public Agenda(CoreContext context, Timer.Kind timerKind, FollowUp step) {
         this.context = context;
+        this.timerKind = timerKind;
+        this.step = step;
     }
 
-    Task task(Runnable work) {
+    public Task task(Runnable work) {
         return new Task(work);
     }
 
     /** Runs the tasks that are due, including those that become due meanwhile, and sets the timer for the next. */
-    void run() {
+    public void run() {
         long now = context.nowMillis();
         while (!due.isEmpty() || (!timed.isEmpty() && timed.first().dueMillis <= now)) {
             Task next = due.isEmpty() ? timed.first() : due.iterator().next();
@@ -45,19 +52,19 @@ final class Agenda {
         }
         if (!timed.isEmpty() && timed.first().dueMillis < timerMillis) {
             timerMillis = Math.min(timed.first().dueMillis, now + MAX_DELAY_MILLIS);
-            context.arm(new Timer(Timer.Kind.CONFIRMATIONS, "", null, timerMillis), timerMillis - now);
+            context.arm(new Timer(timerKind, "", null, timerMillis), timerMillis - now);
         }
     }
 
-    void onTimer(long forMillis) {
+    public void onTimer(long forMillis) {
         if (forMillis == timerMillis) {
             timerMillis = NEVER;
-            context.defer(FollowUp.CONFIRMATIONS);
         }
+        context.defer(step);
     }
 
     /** Work that runs once for all requests since its last run, at the earliest of their times. */
-    final class Task {
+    public final class Task {
         private final long number = ++lastNumber;
         private final Runnable work;
         private long dueMillis = NEVER;
@@ -67,27 +74,27 @@ final class Agenda {
         }
 
         /** Requests a run at the end of this input. */
-        void runSoon() {
+        public void runSoon() {
             due.add(this);
-            context.defer(FollowUp.CONFIRMATIONS);
+            context.defer(step);
         }
 
-        void runAt(long millis) {
+        public void runAt(long millis) {
             if (millis < dueMillis) {
                 timed.remove(this);
                 dueMillis = millis;
                 timed.add(this);
-                context.defer(FollowUp.CONFIRMATIONS);
+                context.defer(step);
             }
         }
 
         /** Replaces all earlier requests with one for a run after a delay. */
-        void runIn(long delayMillis) {
+        public void runIn(long delayMillis) {
             cancel();
             runAt(context.nowMillis() + delayMillis);
         }
 
-        void cancel() {
+        public void cancel() {
             due.remove(this);
             timed.remove(this);
             dueMillis = NEVER;

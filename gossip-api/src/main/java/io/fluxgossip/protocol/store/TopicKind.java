@@ -1,0 +1,11 @@
+package io.fluxgossip.protocol.store;
+
+/** What the entries of a {@link Replica} are. */
+public enum TopicKind {
+    /** One value for each key. */
+    VALUES,
+    /** One cell for each key and writer. A cell can make those of other writers unnecessary. */
+    MERGING,
+    /** Events, which expire without a trace. */
+    EVENTS
+}

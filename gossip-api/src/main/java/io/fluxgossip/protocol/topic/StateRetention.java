@@ -1,0 +1,146 @@
+package io.fluxgossip.protocol.topic;
+
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.store.Replica;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The retention of keyed state: {@link Tombstones} purges old deletes, {@link Expiries} ends lifetimes, and {@link
+ * OwnedEntries} hides and expires the values of absent owners.
+ */
+final class StateRetention implements Retention {
+
+    private final Replica replica;
+    private final Peers peers;
+    private final DroppedValues droppedValues;
+    private final Tombstones tombstones;
+    private final Expiries expiries;
+    private final OwnedEntries owned;
+
+    /** Whether a member that opens the topic may restore entries whose deletes it has missed. */
+    private final boolean isDurable;
+
+    StateRetention(CoreContext context, TopicConfig config, Replica replica, Peers peers, DroppedValues droppedValues) {
+        this.replica = replica;
+        this.peers = peers;
+        this.droppedValues = droppedValues;
+        this.tombstones = new Tombstones(context, config, replica);
+        this.expiries = new Expiries(context, config.name(), replica);
+        this.owned = new OwnedEntries(context, config.name(), replica, peers);
+        this.isDurable = config.isDurable();
+    }
+
+    /** Schedules the expiry and purging of entries that were read from a journal, as for received ones. */
+    void trackRestoredEntries() {
+        replica.assumeUnknownDeletes();
+        tombstones.assumeMissedDeletes();
+        replica.onMembersChanged(peers.all(), List.of());
+        onUpdates(replica.tombstonesAndExpiring().stream()
+                .map(entry -> Update.of(entry, null))
+                .toList());
+        owned.recheckAll();
+        droppedValues.scheduleIfDue();
+    }
+
+    @Override
+    public void onUpdates(List<Update> updates) {
+        for (int i = 0; i < updates.size(); i++) {
+            Update update = updates.get(i);
+            Entry entry = update.entry();
+            if (entry != null && entry.isTombstone() && replica.holds(entry)) {
+                tombstones.add(entry);
+            }
+            expiries.onUpdate(update);
+            owned.onUpdate(update);
+        }
+        tombstones.enforceLimitsAndSchedule();
+    }
+
+    /** State is refused instead. */
+    @Override
+    public List<Update> evictFor(List<Update> received) {
+        return List.of();
+    }
+
+    @Override
+    public List<Update> onMembersChanged() {
+        if (!peers.observers().containsAll(peers.arrived())) {
+            onOpenedAtMember();
+        }
+        peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
+        List<Update> updates = owned.onMembersChanged() ? owned.processDue() : List.of();
+        if (!peers.arrived().isEmpty()) {
+            droppedValues.scheduleIfDue();
+        }
+        return updates;
+    }
+
+    @Override
+    public void onClockChecked() {
+        tombstones.onClockChecked();
+    }
+
+    @Override
+    public List<Update> expireDue(long timerMillis) {
+        List<Update> expired = expiries.expireDue(timerMillis);
+        expired.addAll(owned.processDue());
+        return expired;
+    }
+
+    @Override
+    public List<Update> rewind(NodeId origin, long watermark) {
+        return replica.rewind(origin, watermark);
+    }
+
+    @Override
+    public List<Update> dropHiddenUntil(BooleanSupplier hasRoom) {
+        return owned.dropHiddenUntil(hasRoom);
+    }
+
+    @Override
+    public boolean hasExpiringEntries() {
+        return expiries.hasValuesWithLifetime();
+    }
+
+    @Override
+    public boolean holds(HashedWrite write) {
+        return write.keyHash() == HashedWrite.UNKNOWN_KEY
+                ? replica.containsVersion(write.version()) && !droppedValues.mayLack(write.version())
+                : replica.heldWrites().holds(write);
+    }
+
+    @Override
+    public boolean hasGivenUp(Version version) {
+        return droppedValues.mayLack(version) && replica.capacity().hasRefusedForRoom();
+    }
+
+    @Override
+    public boolean isUpdatingOwnedValues() {
+        return owned.hasDueKeys();
+    }
+
+    @Override
+    public boolean mayHaveMissedDeletes() {
+        return tombstones.mayHaveMissedDeletes();
+    }
+
+    @Override
+    public void onOpenedAtMember() {
+        if (isDurable) {
+            tombstones.assumeMissedDeletes();
+        }
+    }
+
+    @Override
+    public void close() {
+        tombstones.close();
+    }
+}

@@ -1,0 +1,235 @@
+package io.fluxgossip.limits;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipMeter;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.MergingSpec;
+import io.fluxgossip.SiblingsTopic;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+
+/** Checks that bookkeeping ends, and that work follows what changes instead of what is held. */
+class OldClusterTest {
+
+    private static final MergingSpec<SiblingsTopic<String, String>> NOTES =
+            TopicSpec.siblings("notes", Codec.utf8(), Codec.utf8()).owned();
+
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.meters(meters));
+    private final GossipNode first = cluster.node("n1");
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void leave(String name) {
+        cluster.runUntil(cluster.node(name).leave().toFuture()::isDone);
+    }
+
+    private long timersInAMinute() {
+        cluster.advance(ofMinutes(3));
+        ClusterHooks hooks = Access.parts(cluster, ClusterHooks.class);
+        long before = hooks.firedTimers();
+        cluster.advance(ofMinutes(1));
+        return hooks.firedTimers() - before;
+    }
+
+    private Set<String> openTopics() {
+        return Objects.requireNonNull(first.fingerprints().block()).keySet();
+    }
+
+    @Test
+    void idleTopicsOfAllKindsStartNoTimersOfTheirOwn() {
+        cluster.topics(NOTES);
+        long before = timersInAMinute();
+        for (int i = 0; i < 30; i++) {
+            cluster.topics(TopicSpec.of("t" + i, Codec.utf8(), Codec.utf8()))
+                    .get(0)
+                    .remove("key")
+                    .block();
+            cluster.topics(TopicSpec.counter("c" + i, Codec.utf8()))
+                    .get(0)
+                    .add("key", 1)
+                    .block();
+            cluster.topics(TopicSpec.set("s" + i, Codec.utf8(), Codec.utf8()))
+                    .get(0)
+                    .add("key", "a")
+                    .block();
+            cluster.topics(TopicSpec.events("e" + i, Codec.utf8()))
+                    .get(0)
+                    .publish("a")
+                    .subscribe();
+        }
+
+        assertThat(timersInAMinute()).isLessThan(before + 60);
+    }
+
+    @Test
+    void tombstoneIsPurgedSoonAfterAllClocksAreSetAhead() {
+        cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()))
+                .get(0)
+                .remove("key")
+                .block();
+        cluster.advance(ofMinutes(1));
+        Gauge tombstones =
+                meters.get(GossipMeter.TOMBSTONES.meterName()).tag("node", "n1").gauge();
+        assertThat(tombstones.value()).isOne();
+
+        cluster.nodes().forEach(node -> cluster.setClock(node.id().name(), ofHours(48)));
+        cluster.advance(ofMinutes(2));
+
+        assertThat(tombstones.value()).isZero();
+    }
+
+    @Test
+    void endedWorkLeavesNoTopicsOrMetersAndCanRunAgain() {
+        int metersBefore = meters.getMeters().size();
+        AtomicInteger runs = new AtomicInteger();
+        for (int round = 1; round <= 2; round++) {
+            List<Disposable> jobs = IntStream.range(0, 10)
+                    .mapToObj(i -> first.singleton("job-" + i)
+                            .run(stop ->
+                                    Mono.fromSupplier(runs::incrementAndGet).then(stop))
+                            .subscribe())
+                    .toList();
+            cluster.advance(ofSeconds(10));
+            jobs.forEach(Disposable::dispose);
+            cluster.advance(ofHours(1));
+
+            assertThat(runs).hasValue(10 * round);
+            assertThat(openTopics()).isEmpty();
+            assertThat(meters.getMeters()).hasSize(metersBefore);
+        }
+    }
+
+    @Test
+    void viewOfHoldersKeepsItsTopicOpenOnlyWhileItHasASubscriber() {
+        List<Topic<String, String>> rows = cluster.topics(TopicSpec.of("rows", Codec.utf8(), Codec.utf8()));
+        rows.get(0).put("row", "").block();
+        cluster.node("n2")
+                .shards("work")
+                .run(rows.get(1).view(), (key, value, stop) -> stop)
+                .subscribe();
+        View<String, String> holders = first.shards("work").holders(rows.get(0).view());
+        for (int round = 0; round < 2; round++) {
+            AtomicReference<Map<String, String>> shown = new AtomicReference<>();
+            Disposable subscription = holders.states().subscribe(shown::set);
+            cluster.advance(ofHours(1));
+            assertThat(shown).hasValue(Map.of("row", "n2"));
+            assertThat(subscription.isDisposed()).isFalse();
+
+            subscription.dispose();
+            cluster.advance(ofHours(1));
+            assertThat(openTopics()).containsExactly("rows");
+        }
+    }
+
+    @Test
+    void candidateThatEndsDuringALongPartitionDoesNotBlockTheOtherSide() {
+        Disposable job = first.singleton("job").run(stop -> stop).subscribe();
+        cluster.advance(ofSeconds(10));
+        cluster.node("n2").singleton("job").run(stop -> stop).subscribe();
+        cluster.advance(ofSeconds(10));
+        cluster.partition("n1");
+        job.dispose();
+        cluster.advance(ofHours(2));
+
+        cluster.heal();
+        cluster.advance(ofHours(2));
+
+        assertThat(cluster.node("n2").runningWork()).containsEntry("job", 1);
+        assertThat(openTopics()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, ISOLATED", "70, UP"})
+    void crashCountsTowardsAnIsolationForAnHour(int minutes, Health.State expected) {
+        cluster.crash("n3");
+        cluster.advance(ofMinutes(minutes));
+
+        leave("n2");
+        cluster.advance(ofHours(1));
+
+        assertThat(first.currentHealth().state()).isEqualTo(expected);
+    }
+
+    @Test
+    void oldCrashDoesNotIsolateAnInstanceThatJoinedLater() {
+        cluster.crash("n3");
+        cluster.advance(ofMinutes(70));
+        GossipNode last = cluster.add("n4");
+        cluster.advance(ofMinutes(1));
+
+        leave("n1");
+        leave("n2");
+        cluster.advance(ofMinutes(1));
+
+        assertThat(last.currentHealth().state()).isEqualTo(Health.State.UP);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacedOwnedSiblingStaysAwayWhenItsReplacerLeaves(boolean isAsync) {
+        List<SiblingsTopic<String, String>> notes =
+                cluster.topics(NOTES.mode(isAsync ? Mode.async(ofSeconds(2)) : Mode.sync()));
+        notes.get(0).put("key", "old").block();
+        cluster.runUntilConverged();
+        notes.get(1).put("key", "new").block();
+        cluster.runUntilConverged();
+        List<Optional<List<String>>> seen = new ArrayList<>();
+        notes.forEach(topic -> topic.value("key").subscribe(seen::add));
+
+        leave("n2");
+        cluster.advance(ofMinutes(2));
+
+        assertThat(seen).containsOnly(Optional.of(List.of("new")), Optional.empty());
+    }
+
+    @Test
+    void ownedSiblingIsShownEverywhereIfItsOwnerNeverSawTheReplacement() {
+        List<SiblingsTopic<String, String>> notes = cluster.topics(NOTES);
+        notes.get(0).put("key", "old").block();
+        cluster.runUntilConverged();
+        cluster.partition("n1");
+        notes.get(1).put("key", "new").block();
+        cluster.advance(ofMillis(100));
+        leave("n2");
+        cluster.advance(ofSeconds(5));
+
+        cluster.heal();
+        cluster.advance(ofMinutes(2));
+
+        assertThat(notes.get(2).get("key")).isEqualTo(notes.get(0).get("key")).containsExactly("old");
+    }
+}
