@@ -26,6 +26,15 @@ public record CertificateAuthority(X509Bundle bundle) {
         return bundle.getCertificate();
     }
 
+    CertificateAuthority intermediate(Instant end) {
+        CertificateBuilder builder = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=intermediate")
+                .setIsCertificateAuthority(true)
+                .notAfter(end);
+        return new CertificateAuthority(built(() -> builder.buildIssuedBy(bundle)));
+    }
+
     /** Issues a key and a certificate for this name that is valid until {@code end}. */
     X509Bundle issue(String name, Instant end) {
         CertificateBuilder builder = new CertificateBuilder()

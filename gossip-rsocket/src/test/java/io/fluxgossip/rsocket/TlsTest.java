@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.tls.Credentials;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -103,5 +105,43 @@ class TlsTest {
                         .gauge()
                         .value())
                 .isBetween(3.0, 3.5);
+    }
+
+    @Test
+    void expiryOfIntermediateCertificateIsLoggedAndShownInGaugeAndHealth() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        Mono<Credentials> credentials = Mono.fromSupplier(() -> authority.credentials(
+                authority.intermediate(Instant.now().plusSeconds(4)).issue("a")));
+        try (LogLines log = new LogLines()) {
+            GossipNode node = cluster.start(
+                    "a",
+                    spec -> spec.tls(Tls.from(credentials.concatWith(Mono.never())))
+                            .meters(registry));
+
+            log.await("a@", "an intermediate certificate");
+            Cluster.await("degraded", () -> node.currentHealth().state() == Health.State.DEGRADED);
+
+            assertThat(node.currentHealth().reasons())
+                    .singleElement()
+                    .asString()
+                    .contains("has expired");
+            assertThat(registry.get(GossipMeter.CERTIFICATE_DAYS.meterName())
+                            .gauge()
+                            .value())
+                    .isNegative();
+        }
+    }
+
+    @Test
+    void intermediateCertificateThatPeersTrustDirectlyDoesNotLimitTheExpiry() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        CertificateAuthority intermediate = authority.intermediate(Instant.now().plusSeconds(3_600));
+
+        cluster.start("a", spec -> spec.tls(intermediate.tls("a")).meters(registry));
+
+        assertThat(registry.get(GossipMeter.CERTIFICATE_DAYS.meterName())
+                        .gauge()
+                        .value())
+                .isGreaterThan(300);
     }
 }

@@ -11,6 +11,8 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
@@ -85,8 +87,45 @@ record ActiveCredentials(long number, Credentials credentials, SslContext server
         }
     }
 
-    /** Returns when the certificate of this node expires. */
+    /** Returns when the first certificate expires that peers need to verify this node. */
     Instant expiresAt() {
-        return credentials.certificate().getNotAfter().toInstant();
+        return validUntil(credentials.certificate(), credentials.chain());
+    }
+
+    /**
+     * Follows the longest-lived path to an authority. A chain may have certificates that no path needs, such as an old
+     * cross-signed one, and peers do not check the dates of the authorities themselves.
+     */
+    private Instant validUntil(X509Certificate certificate, List<X509Certificate> chain) {
+        Instant own = certificate.getNotAfter().toInstant();
+        if (credentials.authorities().stream()
+                .anyMatch(authority -> authority.equals(certificate) || hasSigned(authority, certificate))) {
+            return own;
+        }
+        List<X509Certificate> others =
+                chain.stream().filter(other -> !other.equals(certificate)).toList();
+        return others.stream()
+                .filter(issuer -> hasSigned(issuer, certificate))
+                .map(issuer -> validUntil(issuer, others))
+                .max(Comparator.naturalOrder())
+                .map(ofIssuers -> ofIssuers.isBefore(own) ? ofIssuers : own)
+                .orElse(Instant.EPOCH);
+    }
+
+    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
+    }
+
+    /** Whether the certificate of this node outlives an intermediate one that it needs. */
+    boolean isLimitedByChain() {
+        return expiresAt().isBefore(credentials.certificate().getNotAfter().toInstant());
     }
 }

@@ -46,8 +46,7 @@ final class CredentialRotation implements Disposable {
     Mono<Void> start() {
         return Mono.defer(() -> {
                     subscriptions.add(renewals.asFlux()
-                            .switchMap(active ->
-                                    Expiry.warnings(active.expiresAt(), tls.warnBefore(), Schedulers.parallel()))
+                            .switchMap(this::watchExpiry)
                             .subscribe(warning -> LOG.warn("{}: {}", host.id(), warning), failed -> {}));
                     subscriptions.add(newCredentials()
                             .subscribe(
@@ -58,6 +57,16 @@ final class CredentialRotation implements Disposable {
                 .doOnError(failed -> dispose())
                 .doOnCancel(this::dispose)
                 .then();
+    }
+
+    /** Emits the warnings, and reports the expiry itself, since a publisher that never ends causes no reload. */
+    private Flux<String> watchExpiry(ActiveCredentials active) {
+        String cause = active.isLimitedByChain() ? " (an intermediate certificate of its chain ends then)" : "";
+        Mono<String> expiry = Expiry.whenExpired(active.expiresAt(), Schedulers.parallel())
+                .then(Mono.fromRunnable(host.certificate()::notRenewed));
+        return Expiry.warnings(active.expiresAt(), tls.warnBefore(), Schedulers.parallel())
+                .map(warning -> warning + cause)
+                .mergeWith(expiry);
     }
 
     /** Emits each new set of valid credentials. Validation runs on a thread that may block. */

@@ -1,9 +1,11 @@
 package io.fluxgossip.rsocket.encryption;
 
+import io.fluxgossip.model.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Produces the daily warning that the certificate of this node expires soon or has expired. */
@@ -22,6 +24,13 @@ final class Expiry {
                 .map(day -> now(timers).isBefore(expiresAt)
                         ? "its certificate expires at " + expiresAt + ", and no new one has been found"
                         : "its certificate has expired at " + expiresAt + ", and no connection can be opened with it");
+    }
+
+    /** Emits once, just after the expiry. */
+    static Mono<Long> whenExpired(Instant expiresAt, Scheduler timers) {
+        Duration left =
+                Durations.bounded(Duration.between(now(timers), expiresAt).plusSeconds(1));
+        return Mono.delay(left.isNegative() ? Duration.ZERO : left, timers);
     }
 
     private static Instant now(Scheduler timers) {

@@ -1,13 +1,19 @@
 package io.fluxgossip.spring.cache;
 
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Member;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.SharedTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -15,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -27,6 +33,10 @@ import reactor.util.Loggers;
  * <p>If two instances evict the same key concurrently, the topic keeps only one of the writes. So each value lists the
  * sequence number of the last eviction by every instance, such as {@code "3fa9:7 c01d:2"}, and an instance that finds
  * its own eviction missing writes it again. Instances of the first release write an empty value.
+ *
+ * <p>An instance's id begins with a hash of its node, so a new eviction can leave out the numbers of members that have
+ * departed. Observers and earlier versions have random ids, which stay until there are too many. An eviction that is
+ * written again leaves nothing out, so two instances never keep removing each other's numbers.
  */
 final class Evictions {
 
@@ -34,6 +44,14 @@ final class Evictions {
     private static final int MAX_NAMED_EVICTIONS = Limits.DEFAULT.maxKeys() / 10 * 9;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    /**
+     * With this many numbers more than twice the members, a list starts afresh. Running instances then write once more.
+     */
+    private static final int MAX_SURPLUS_NUMBERS = 256;
+
+    /** Follows the hash of the node in the id of a member's instance. */
+    private static final String SEPARATOR = "-";
 
     private static final Pattern NUMBER = Pattern.compile("([^:]+):(\\d{1,18})");
 
@@ -44,7 +62,8 @@ final class Evictions {
     /** The caches whose clearing the topic has refused, and that wait for the next attempt. */
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-    private final String self = Long.toHexString(new SplittableRandom().nextLong());
+    private final GossipNode node;
+    private final String self;
 
     /** The names that this instance has evicted, the least recently evicted first. */
     private final Map<String, Known> own = new LinkedHashMap<>() {
@@ -67,12 +86,25 @@ final class Evictions {
      */
     private record Known(long own, Map<String, Long> others) {}
 
-    Evictions(Topic<String, String> topic) {
+    Evictions(Topic<String, String> topic, GossipNode node) {
         this.topic = topic;
+        this.node = node;
+        long random = new SplittableRandom().nextLong();
+        this.self = node instanceof SharedTopics local && local.isObserver()
+                ? Long.toHexString(random)
+                : prefixOf(node.id()) + Integer.toHexString((int) random);
+    }
+
+    private static String prefixOf(NodeId member) {
+        return Integer.toHexString(Objects.hash(member.name(), member.generation())) + SEPARATOR;
     }
 
     /** Sends an eviction to the other instances. */
     void send(CachedName evicted) {
+        send(evicted, /* prunes= */ true);
+    }
+
+    private void send(CachedName evicted, boolean prunes) {
         boolean canBeNamed = StandardCharsets.UTF_8.newEncoder().canEncode(evicted.toString())
                 && (topic.size() < MAX_NAMED_EVICTIONS || topic.containsKey(evicted.toString()));
         CachedName name = canBeNamed ? evicted : new CachedName(evicted.cache(), null);
@@ -81,8 +113,15 @@ final class Evictions {
         synchronized (own) {
             Known before = own.remove(text);
             number++;
-            own.put(text, new Known(number, before == null ? Map.of() : before.others));
-            value = withOwnNumber(number, topic.get(text));
+            Map<String, Long> applied = before == null ? Map.of() : before.others;
+            own.put(text, new Known(number, applied));
+            Map<String, Long> numbers = parseNumbers(Objects.requireNonNullElse(topic.get(text), ""));
+            numbers.remove(self);
+            if (prunes && !numbers.isEmpty()) {
+                prune(numbers, applied);
+            }
+            numbers.put(self, number);
+            value = format(numbers);
         }
         topic.put(text, value, Put.expiring(GossipCacheManager.NEWS))
                 .onErrorComplete(NodeClosedException.class)
@@ -102,10 +141,31 @@ final class Evictions {
         }
     }
 
-    /** Returns the value of an entry with the sequence number of this instance set to {@code last}. */
-    private String withOwnNumber(long last, @Nullable String value) {
-        Map<String, Long> numbers = parseNumbers(value == null ? "" : value);
-        numbers.put(self, last);
+    /**
+     * Removes the numbers of departed instances. One eviction that this instance has not applied stays, since it may
+     * receive only its own value, and must still find that it has something to apply.
+     */
+    private void prune(Map<String, Long> numbers, Map<String, Long> applied) {
+        Set<String> present = Stream.concat(
+                        Stream.of(node.id()), node.currentMembers().stream().map(Member::id))
+                .map(Evictions::prefixOf)
+                .collect(Collectors.toSet());
+        Optional<Map.Entry<String, Long>> unapplied = numbers.entrySet().stream()
+                .filter(entry -> !applied.entrySet().contains(entry))
+                .findFirst()
+                .map(Map.Entry::copyOf);
+        numbers.keySet()
+                .removeIf(
+                        id -> id.contains(SEPARATOR) && !present.contains(id.substring(0, id.indexOf(SEPARATOR) + 1)));
+        if (numbers.size() > MAX_SURPLUS_NUMBERS + 2 * present.size()) {
+            numbers.clear();
+        }
+        if (applied.entrySet().containsAll(numbers.entrySet())) {
+            unapplied.ifPresent(entry -> numbers.put(entry.getKey(), entry.getValue()));
+        }
+    }
+
+    private static String format(Map<String, Long> numbers) {
         return numbers.entrySet().stream()
                 .map(entry -> entry.getKey() + ":" + entry.getValue())
                 .collect(Collectors.joining(" "));
@@ -144,7 +204,7 @@ final class Evictions {
             }
         }
         if (isOwnEvictionLost) {
-            send(CachedName.parse(name));
+            send(CachedName.parse(name), /* prunes= */ false);
         }
         return hasRemoteEviction;
     }

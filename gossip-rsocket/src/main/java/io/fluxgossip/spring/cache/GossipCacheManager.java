@@ -47,7 +47,7 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
         this.isAsync = isAsync;
         this.local = local;
         Topic<String, String> evicted = node.topic(EVICTED);
-        this.evictions = new Evictions(evicted);
+        this.evictions = new Evictions(evicted, node);
         this.subscription = evicted.changes().subscribe(change -> onChange(node.id(), change), closed -> {});
     }
 
