@@ -3,7 +3,7 @@ package io.fluxgossip.benchmarks.journal;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.storage.Storage;
+import io.fluxgossip.benchmarks.jvm.AwaitedStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * The largest size of a journal's file, and the bytes written to it, for steady writes in virtual time.
@@ -30,7 +28,8 @@ record DiskUse(double fileMegabytes, double writtenPerByte) {
     static DiskUse measure(int keys, int entryBytes, int writesPerSecond, int seconds) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         try (DurableNodes files = new DurableNodes();
-                SimulatedCluster cluster = SimulatedCluster.of(1, 1, node -> node.storage(awaited(files.storage())))) {
+                SimulatedCluster cluster =
+                        SimulatedCluster.of(1, 1, node -> node.storage(AwaitedStorage.of(files.storage())))) {
             Topic<String, byte[]> topic = cluster.node("n1")
                     .topic(TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable());
             IntConsumer write = key -> {
@@ -58,36 +57,5 @@ record DiskUse(double fileMegabytes, double writtenPerByte) {
                 .mapToDouble(line -> Double.parseDouble(line.substring("wchar:".length())))
                 .findFirst()
                 .orElse(Double.NaN);
-    }
-
-    /** Virtual time does not wait for the thread of a journal, so each call is awaited. */
-    private static Storage awaited(Storage real) {
-        return (cluster, node) -> awaited(real.open(cluster, node)).map(AwaitedJournal::new);
-    }
-
-    private static <T> Mono<T> awaited(Mono<T> call) {
-        return Mono.defer(() -> Mono.justOrEmpty(call.blockOptional()));
-    }
-
-    private record AwaitedJournal(Storage.Journal real) implements Storage.Journal {
-        @Override
-        public Flux<Storage.Entry> records() {
-            return awaited(real.records().collectList()).flatMapIterable(all -> all);
-        }
-
-        @Override
-        public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
-            return awaited(real.append(next, forced));
-        }
-
-        @Override
-        public Mono<Void> forget(String topic, long olderThan) {
-            return awaited(real.forget(topic, olderThan));
-        }
-
-        @Override
-        public Mono<Void> close() {
-            return awaited(real.close());
-        }
     }
 }

@@ -1,10 +1,13 @@
 package io.fluxgossip.benchmarks.libraries;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -14,6 +17,8 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -42,11 +47,40 @@ final class FluxNode implements Node {
 
     @Override
     public State state() {
+        return state(false);
+    }
+
+    @Override
+    public State confirmedState() {
+        return state(true);
+    }
+
+    @Override
+    public ObjLongConsumer<String> counters(LongConsumer subscriber) {
+        CounterTopic<String> topic = node.topic(TopicSpec.counter(NAME, Codec.utf8()));
+        topic.changes().subscribe(change -> {
+            if (change instanceof Change.Put<String, Long> put) {
+                subscriber.accept(put.value());
+            }
+        });
+        return (key, delta) -> topic.add(key, delta).subscribe();
+    }
+
+    @Override
+    public void onConverged(Consumer<Reader> subscriber) {
+        node.topic(spec).converged().subscribe(state -> subscriber.accept(state.entries()::get));
+    }
+
+    private State state(boolean waitsForAll) {
         Topic<String, String> topic = node.topic(spec);
         return new State() {
             @Override
             public void put(String key, String value) {
-                topic.put(key, value).subscribe();
+                if (waitsForAll) {
+                    topic.put(key, value, Put.heldBy(Ack.all(), TIMEOUT)).block();
+                } else {
+                    topic.put(key, value).subscribe();
+                }
             }
 
             @Override

@@ -42,7 +42,17 @@ final class JGroupsNode implements Node {
 
     @Override
     public State state() throws Exception {
+        return state(false);
+    }
+
+    @Override
+    public State confirmedState() throws Exception {
+        return state(true);
+    }
+
+    private State state(boolean waitsForAll) throws Exception {
         ReplicatedHashMap<String, String> map = new ReplicatedHashMap<>(channel.connect(NAME));
+        map.setBlockingUpdates(waitsForAll);
         map.start(STATE_TIMEOUT_MILLIS);
         return new MapState(map) {
             @Override

@@ -9,6 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a library on the loopback interface. A caller opens either its state or its events, and only once. */
@@ -22,6 +24,21 @@ public interface Node {
 
     /** Opens the topic of events, and passes each event that reaches this node to the subscriber. */
     Events events(Consumer<String> subscriber) throws Exception;
+
+    /** Opens a map whose {@code put} returns when all members hold the value. */
+    default State confirmedState() throws Exception {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Opens counters, passes each new sum to the subscriber, and returns the function that adds to one. */
+    default ObjLongConsumer<String> counters(LongConsumer subscriber) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Passes on each state of the map that all members have confirmed. */
+    default void onConverged(Consumer<Reader> subscriber) {
+        throw new UnsupportedOperationException();
+    }
 
     /** Waits until the node has joined its cluster, for a library that joins in the background. */
     default void awaitReady() {}

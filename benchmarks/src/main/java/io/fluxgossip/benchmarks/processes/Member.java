@@ -8,11 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,21 +42,72 @@ final class Member {
         void write(String key, String value) throws Exception;
     }
 
-    private Member(Node node, Kind kind, Timestamps timestamps, int row) throws Exception {
+    private Member(Node node, Kind kind, Timestamps timestamps, int number, int nodes) throws Exception {
         this.timestamps = timestamps;
-        Consumer<String> subscriber = value -> {
+        IntConsumer onArrived = update -> timestamps.set(Timestamps.arrivalsAt(number), update, System.nanoTime());
+        IntConsumer onConfirmed = update -> {
             long now = System.nanoTime();
-            timestamps.set(row, Integer.parseInt(value, 0, value.indexOf(' '), 10), now);
+            for (int other = 1; other < nodes; other++) {
+                timestamps.set(Timestamps.arrivalsAt(other), update, now);
+            }
         };
-        if (kind == Kind.EVENTS) {
-            Node.Events events = node.events(subscriber);
-            writer = (key, value) -> events.publish(value);
-        } else {
-            Node.State state = node.state();
-            state.subscribe(subscriber);
-            writer = state::put;
-        }
+        writer = switch (kind) {
+            case STATE, FIRST_UPDATES -> {
+                Node.State state = node.state();
+                state.subscribe(value -> onArrived.accept(numberOf(value)));
+                yield state::put;
+            }
+            case EVENTS -> {
+                Node.Events events = node.events(value -> onArrived.accept(numberOf(value)));
+                yield (key, value) -> events.publish(value);
+            }
+            case COUNTERS -> counting(node, onArrived);
+            case CONFIRMED -> {
+                Node.State state = node.confirmedState();
+                yield (key, value) -> {
+                    state.put(key, value);
+                    onConfirmed.accept(numberOf(value));
+                };
+            }
+            case CONVERGED -> number == 0 ? converging(node, onConfirmed) : node.state()::put;
+        };
         node.awaitReady();
+    }
+
+    private static int numberOf(String value) {
+        return Integer.parseInt(value, 0, value.indexOf(' '), 10);
+    }
+
+    private static String keyOf(int update) {
+        return "key-" + update % Step.KEYS;
+    }
+
+    /** Adds so much that the sum of a counter is the number of the update. */
+    private static Writer counting(Node node, IntConsumer onArrived) {
+        ObjLongConsumer<String> add = node.counters(sum -> onArrived.accept((int) sum));
+        AtomicIntegerArray sums = new AtomicIntegerArray(Step.KEYS);
+        return (key, value) -> {
+            int update = numberOf(value);
+            add.accept(key, update - sums.getAndSet(update % Step.KEYS, update));
+        };
+    }
+
+    private static Writer converging(Node node, IntConsumer onConfirmed) throws Exception {
+        Node.State state = node.state();
+        Queue<Integer> waiting = new ConcurrentLinkedQueue<>();
+        node.onConverged(converged -> {
+            for (Integer update = waiting.peek(); update != null; update = waiting.peek()) {
+                String value = converged.get(keyOf(update));
+                if (value == null || numberOf(value) < update) {
+                    return;
+                }
+                onConfirmed.accept(waiting.remove());
+            }
+        });
+        return (key, value) -> {
+            waiting.add(numberOf(value));
+            state.put(key, value);
+        };
     }
 
     /** Arguments: library, kind, number of this node, number of nodes, port of node 0, file of timestamps. */
@@ -61,7 +116,7 @@ final class Member {
             int number = Integer.parseInt(args[2]);
             Timestamps timestamps = new Timestamps(Path.of(args[5]), Integer.parseInt(args[3]));
             Node node = Library.named(args[0]).starter().start(number, Integer.parseInt(args[4]));
-            new Member(node, Kind.valueOf(args[1]), timestamps, Timestamps.arrivalsAt(number)).serve();
+            new Member(node, Kind.valueOf(args[1]), timestamps, number, Integer.parseInt(args[3])).serve();
         } catch (Exception failure) {
             System.out.println(failure);
         } finally {
@@ -104,7 +159,7 @@ final class Member {
     }
 
     private boolean writeWhenDue(int number, long due, long end) throws Exception {
-        String key = "key-" + number % Step.KEYS;
+        String key = keyOf(number);
         String value = number + PADDING;
         long now = System.nanoTime();
         for (; now < due; now = System.nanoTime()) {

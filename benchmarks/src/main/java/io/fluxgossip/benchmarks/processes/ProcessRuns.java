@@ -44,14 +44,15 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
 
     private Map<Library, Turns<Figure>> measure(Kind kind, int nodes) throws IOException {
         String part = "processes: " + kind.label + ", " + nodes + " nodes, ";
+        List<Library> offering = libraries.stream().filter(kind::isOfferedBy).toList();
         Map<Library, ProcessTrial> running = new HashMap<>();
         try {
-            for (Library library : kind == Kind.FIRST_UPDATES ? List.<Library>of() : libraries) {
+            for (Library library : kind == Kind.FIRST_UPDATES ? List.<Library>of() : offering) {
                 progress.accept(part + library + ": warming up");
                 start(library, kind, nodes, running);
             }
             int count = kind == Kind.FIRST_UPDATES ? Math.min(turns, MAX_STARTS) : turns;
-            return Turns.measure(libraries, count, (library, turn) -> {
+            return Turns.measure(offering, count, (library, turn) -> {
                 if (kind == Kind.FIRST_UPDATES) {
                     start(library, kind, nodes, running);
                 }

@@ -4,6 +4,7 @@ import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.libraries.Library;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -47,6 +48,13 @@ final class ProcessTrial implements AutoCloseable {
 
     private static final int WARM_UP_TURNS = 2;
 
+    /**
+     * The load of which each turn of the warm-up offers a few seconds, to every library and for every kind of write.
+     */
+    private static final int WARM_UP_LOAD = 50_000;
+
+    private static final int WARM_UP_SECONDS = 5;
+
     private final List<Process> processes = new ArrayList<>();
     private final Kind kind;
     private final int nodes;
@@ -56,7 +64,7 @@ final class ProcessTrial implements AutoCloseable {
     private int next = Member.FIRST_UPDATE;
     private int lost;
 
-    /** CPU time of all processes per update while the last step was written. */
+    /** CPU time of all processes, without their JIT compilers, per update while the last step was written. */
     private double cpuMillisPerUpdate;
 
     /** @param shortening divides the number of updates in each step; 1 for a measurement */
@@ -84,7 +92,14 @@ final class ProcessTrial implements AutoCloseable {
         awaitIdle();
         if (kind != Kind.FIRST_UPDATES) {
             run(new Step(24_000, WARM_UP_DELIVERIES / nodes, 1));
-            IntStream.range(0, WARM_UP_TURNS).forEach(turn -> measure());
+            for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
+                for (int second = 0; second < WARM_UP_SECONDS; second++) {
+                    run(Step.load(WARM_UP_LOAD));
+                }
+                run(Step.burst(1));
+                run(Step.burst(8));
+                run(Step.load(LoadCurve.LOADS.get(0)));
+            }
         }
     }
 
@@ -105,8 +120,10 @@ final class ProcessTrial implements AutoCloseable {
                 figures.putAll(LoadCurve.measure(
                         load -> (load == lowest ? light : run(Step.load(load))).offeredMedianMillis()));
             }
-            figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
-            figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
+            if (kind == Kind.STATE || kind == Kind.EVENTS) {
+                figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
+                figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
+            }
         }
         figures.put(Figure.LOST, (double) lost);
         return figures;
@@ -115,11 +132,11 @@ final class ProcessTrial implements AutoCloseable {
     private Deliveries run(Step full) {
         Step step = new Step(full.count() / shortening, full.rate(), full.threads());
         timestamps.reset(next);
-        double cpuBefore = cpuMillis();
+        double cpuBefore = cpuMillis() - compilerMillis();
         new PrintWriter(processes.get(0).outputWriter(StandardCharsets.UTF_8), true)
                 .println(next + " " + step.count() + " " + step.rate() + " " + step.threads());
         long begin = answerOf(processes.get(0));
-        cpuMillisPerUpdate = (cpuMillis() - cpuBefore) / step.count();
+        cpuMillisPerUpdate = (cpuMillis() - compilerMillis() - cpuBefore) / step.count();
         next += step.count();
         Deliveries deliveries = awaitDeliveries(step, begin);
         lost += deliveries.lost();
@@ -172,6 +189,29 @@ final class ProcessTrial implements AutoCloseable {
                         .map(time -> time.toNanos() / 1e6)
                         .orElse(Double.NaN))
                 .sum();
+    }
+
+    /** Returns the CPU time of the JIT compilers' threads; 0 on systems other than Linux. */
+    private double compilerMillis() {
+        double millis = 0;
+        for (Process process : processes) {
+            File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
+            for (File thread : threads == null ? new File[0] : threads) {
+                millis += compilerMillis(thread.toPath());
+            }
+        }
+        return millis;
+    }
+
+    private static double compilerMillis(Path thread) {
+        try {
+            if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                return 0;
+            }
+            return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]) / 1e6;
+        } catch (IOException ended) {
+            return 0;
+        }
     }
 
     private static double residentMegabytes(Process process) {
