@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /** A topic works among its holders, however many other members there are. */
+@Tag("slow")
 class FewHoldersTest {
 
     private static final Mode ASYNC = Mode.async(Duration.ofSeconds(1));

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** Checks that bookkeeping ends, and that work follows what changes instead of what is held. */
+@Tag("slow")
 class OldClusterTest {
 
     private static final MergingSpec<SiblingsTopic<String, String>> NOTES =
