@@ -210,6 +210,14 @@ public enum GossipMeter {
      */
     public static final String WORK_RUNNING = "flux.gossip.work.running";
 
+    /**
+     * The name of the counter of failures to decode an entry, and of received entries of another kind of topic; by
+     * topic.
+     *
+     * @since 0.1.0
+     */
+    public static final String UNREADABLE = "flux.gossip.unreadable";
+
     /** The kind of a meter. */
     public enum Type {
         /** A count that only increases. */

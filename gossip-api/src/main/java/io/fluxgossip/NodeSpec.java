@@ -4,6 +4,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.NodeStart;
 import io.fluxgossip.node.settings.JoinRules;
@@ -63,6 +64,7 @@ public final class NodeSpec {
         private JoinRules joining = JoinRules.DEFAULT;
         private @Nullable Storage storage;
         private boolean isObserver;
+        private boolean isStrict;
 
         Settings(String cluster, NodeConfig config) {
             this.cluster = cluster;
@@ -82,6 +84,7 @@ public final class NodeSpec {
             copy.joining = joining;
             copy.storage = storage;
             copy.isObserver = isObserver;
+            copy.isStrict = isStrict;
             return copy;
         }
     }
@@ -170,6 +173,27 @@ public final class NodeSpec {
      */
     public NodeSpec observer() {
         return with(next -> next.isObserver = true);
+    }
+
+    /**
+     * Refuses the mistakes of a deployment that are otherwise only reported, so that a rolling update stops before it
+     * has replaced the good instances.
+     *
+     * <ul>
+     *   <li>A topic does not become ready while its codecs cannot decode most of a sample of at least five values, or
+     *       while the other members have opened it as another kind. Writes to it fail with a {@link NotReadyException}
+     *       from the moment at which that is found. This lasts only while another member has the topic open and is
+     *       ready.
+     *   <li>{@link Topic#update} fails for a value that another node owns.
+     * </ul>
+     *
+     * <p>Only the first readiness of a node is held back. After {@link GossipNode#ready()} has completed, or all open
+     * topics have been ready for a minute, these mistakes are only reported.
+     *
+     * @since 0.1.0
+     */
+    public NodeSpec strict() {
+        return with(next -> next.isStrict = true);
     }
 
     /** Sets the tags that other members see, at most 1 KiB of UTF-8 in all; none by default. */
@@ -325,7 +349,8 @@ public final class NodeSpec {
                 maxMessageBytes,
                 settings.joining,
                 budget(),
-                Optional.ofNullable(settings.failAfterRefusing));
+                Optional.ofNullable(settings.failAfterRefusing),
+                settings.isStrict);
     }
 
     /** Returns the heap budget of the node. A simulation has none by default, so that it runs alike on all machines. */

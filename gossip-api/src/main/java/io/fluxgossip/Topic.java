@@ -72,6 +72,11 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      * at the same time, the last writer wins and the other update is lost. The call waits until the topic is {@link
      * #ready()}, for 30 s at most.
      *
+     * <p>The new value keeps the remaining lifetime of the old one. If the old one is {@linkplain Put#owned owned},
+     * this node becomes the owner, so the value no longer ends with the node that wrote it. Taking a value from another
+     * owner logs a warning, and fails with an {@link IllegalStateException} on a {@linkplain NodeSpec#strict strict}
+     * node. Keep what any instance may change in a second topic instead, and join the views of both.
+     *
      * @param change receives null if the key has no value, and returns null to delete it. May be called several times,
      *     on the thread that subscribes or on one of the node
      * @return emits the version of the write; completes empty if there was no value and the function returned none

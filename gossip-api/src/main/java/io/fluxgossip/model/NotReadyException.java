@@ -1,5 +1,6 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.NodeSpec;
 import java.time.Duration;
 
 /**
@@ -15,6 +16,15 @@ public final class NotReadyException extends GossipException {
         super("topic '" + topic + "' is not ready after " + after.toSeconds()
                 + " s, so the condition of the write cannot be" + " judged; nothing was written. The node is "
                 + health);
+    }
+
+    /**
+     * Creates the error for a write on a {@linkplain NodeSpec#strict strict} node that is held back.
+     *
+     * @since 0.1.0
+     */
+    public NotReadyException(String reason) {
+        super("nothing was written, since " + reason);
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.node.check.TopicChecks;
+import io.fluxgossip.node.check.TopicSurvey;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Dialer;
 import io.fluxgossip.node.connection.Session;
@@ -78,6 +80,7 @@ public final class Engine implements Transport.Host {
 
     private final DurableTopics durableTopics;
     private final LocalTopics topics;
+    private final TopicSurvey survey;
     private final HealthMonitor healthMonitor;
     private final ClockWatch clockWatch;
     private final BacklogWatch backlogWatch;
@@ -129,15 +132,27 @@ public final class Engine implements Transport.Host {
                 connections,
                 new ViewEngine(loop),
                 logBudget);
+        this.survey = new TopicSurvey(loop, connections, members, joining);
+        TopicChecks checks = new TopicChecks(loop, core, healthMonitor, members, survey, settings.isStrict());
         this.topics = new LocalTopics(
-                loop, core, pipeline, meters, settings, topicFactory, waits, handovers, healthMonitor, durableTopics);
+                loop,
+                core,
+                pipeline,
+                meters,
+                settings,
+                topicFactory,
+                waits,
+                handovers,
+                healthMonitor,
+                durableTopics,
+                checks);
         pipeline.begin(new ReportDispatcher(core.self(), topics, members, waits, meters));
     }
 
     private TopicList listTopics(NodeId peer, String after) {
         int limit = Math.max(1, settings.config().deltaBytes() / TopicList.MAX_TOPIC_BYTES);
         List<TopicInfo> next = topics.list(peer, after, limit);
-        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null);
+        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null, topics.notReadyAmong(next));
     }
 
     /** Checks before each input whether the wall clock was set. The loop is created before the watch that does it. */
@@ -263,6 +278,10 @@ public final class Engine implements Transport.Host {
 
     Joining joining() {
         return joining;
+    }
+
+    TopicSurvey survey() {
+        return survey;
     }
 
     HealthMonitor healthMonitor() {

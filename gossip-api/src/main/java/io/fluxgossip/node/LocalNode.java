@@ -161,6 +161,14 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public void setRemark(String subject, @Nullable String reason) {
+        engine.loop().submit(() -> {
+            engine.healthMonitor().setRemark(subject, reason);
+            engine.loop().requestStatusCheck();
+        });
+    }
+
+    @Override
     public Singleton singleton(String name) {
         return LocalShards.singleton(candidates, name);
     }
@@ -187,7 +195,7 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Mono<Void> ready() {
-        return engine.topics().ready(topic -> true);
+        return engine.topics().allReady();
     }
 
     @Override
@@ -202,7 +210,7 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public Flux<MemberTopics> topicsOfMembers() {
-        return new TopicSurvey(engine.loop(), engine.connections(), engine.members(), engine.joining()).run();
+        return engine.survey().run();
     }
 
     @Override
@@ -363,7 +371,7 @@ final class LocalNode implements GossipNode, SharedTopics {
 
         @Override
         public void setRemark(String candidate, @Nullable String reason) {
-            engine.loop().submit(() -> engine.healthMonitor().setRemark(candidate, reason));
+            LocalNode.this.setRemark(candidate, reason);
         }
     }
 }

@@ -13,6 +13,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.node.check.TopicChecks;
 import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.ReadyGate;
@@ -23,7 +24,6 @@ import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.protocol.GossipCore;
-import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.TopicList;
 import io.fluxgossip.protocol.receipt.Goal;
@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
@@ -70,6 +71,7 @@ public final class LocalTopics {
 
     private final TopicFactory factory;
     private final DurableTopics durableTopics;
+    private final TopicChecks checks;
 
     LocalTopics(
             Loop loop,
@@ -81,7 +83,9 @@ public final class LocalTopics {
             Waits waits,
             Handovers handovers,
             HealthMonitor health,
-            DurableTopics durableTopics) {
+            DurableTopics durableTopics,
+            TopicChecks checks) {
+        this.checks = checks;
         this.loop = loop;
         this.core = core;
         this.pipeline = pipeline;
@@ -149,7 +153,7 @@ public final class LocalTopics {
                 .limit(limit)
                 .map(topic -> new TopicInfo(
                         topic.name(),
-                        kindOf(topic),
+                        topic.kind(),
                         describe(topic.mode()),
                         topic.size(),
                         topic.replica().capacity().occupancy().bytes(),
@@ -166,18 +170,6 @@ public final class LocalTopics {
     private static long ttlMillisOf(LocalTopic<?, ?> topic) {
         Lease lease = topic.codec().parts().lease();
         return lease == null ? 0 : lease.ttlMillis();
-    }
-
-    private static TopicInfo.Kind kindOf(LocalTopic<?, ?> topic) {
-        MergeSettings merging = topic.codec().parts().merging();
-        if (merging == null) {
-            return topic.replica().holdsEvents() ? TopicInfo.Kind.EVENTS : TopicInfo.Kind.VALUES;
-        }
-        return switch (merging.kind()) {
-            case COUNTER -> TopicInfo.Kind.COUNTERS;
-            case SET -> TopicInfo.Kind.SETS;
-            case REGISTER -> TopicInfo.Kind.SIBLINGS;
-        };
     }
 
     /** See {@link SharedTopics#openReplaceably}. */
@@ -251,16 +243,21 @@ public final class LocalTopics {
             }
             topic.onOpened(core.mode(topic.name()), core.duplicateShare(topic.name()));
             meters.register(topic);
-            topic.readyGate().start(waits, limits -> health.setExceededLimits(topic.name(), limits), topic::onReady);
+            topic.readyGate()
+                    .start(
+                            waits,
+                            limits -> health.setExceededLimits(topic.name(), limits),
+                            checks.onOpened(topic),
+                            topic::onReady);
         }
     }
 
     private static HeapBudget.Kind kindOfEntries(LocalTopic<?, ?> topic) {
-        return switch (kindOf(topic)) {
+        return switch (topic.kind()) {
             case VALUES -> HeapBudget.Kind.VALUE;
             case EVENTS -> HeapBudget.Kind.EVENT;
-            case SIBLINGS -> HeapBudget.Kind.REGISTER_CELL;
-            case COUNTERS, SETS -> HeapBudget.Kind.COUNTER_OR_SET_CELL;
+            case SIBLINGS, SETS -> HeapBudget.Kind.REGISTER_CELL;
+            case COUNTERS -> HeapBudget.Kind.COUNTER_CELL;
         };
     }
 
@@ -305,6 +302,7 @@ public final class LocalTopics {
             pipeline.removeUpdateListener(name);
             durableTopics.afterClose(name, topic.replica().writer());
             health.setExceededLimits(name, List.of());
+            checks.onClosed(name);
             topic.replica().releaseBudget();
             meters.unregister(topic);
             topics.remove(name);
@@ -327,6 +325,22 @@ public final class LocalTopics {
     /** Completes when the selected topics are ready; see {@link GossipNode#ready}. */
     Mono<Void> ready(Predicate<String> names) {
         return forEach(names, LocalTopic::ready);
+    }
+
+    /** Completes when all open topics are ready, which makes the node ready unless there are none. */
+    Mono<Void> allReady() {
+        return Mono.defer(
+                () -> topics.isEmpty() ? Mono.empty() : ready(name -> true).doOnSuccess(ready -> checks.onNodeReady()));
+    }
+
+    /** Returns the names of those of these topics with which this node does not serve. */
+    Set<String> notReadyAmong(List<TopicInfo> listed) {
+        boolean isHeldBack = checks.isNodeHeldBack();
+        return listed.stream()
+                .map(info -> Objects.requireNonNull(topics.get(info.name())))
+                .filter(topic -> isHeldBack || !topic.readyGate().isOpen() || checks.isUnreadable(topic.name()))
+                .map(LocalTopic::name)
+                .collect(Collectors.toSet());
     }
 
     /** Completes within the loop when this node holds what some members hold of the selected topics. */

@@ -38,9 +38,13 @@ final class Meters implements Transport.Traffic {
 
     // The descriptions of the meters that are no constants of GossipMeter
     private static final String BEHIND =
-            "Age of the oldest change that members have not confirmed, while converged or agreement has a subscriber; by topic.";
+            "Age of the oldest change that members have not confirmed, while converged or agreement has"
+                    + " a subscriber; by topic.";
     private static final String WORK_RUNNING =
             "Rows of a singleton or of shards whose work runs on this node; by name.";
+
+    private static final String UNREADABLE =
+            "Failures to decode an entry, and received entries of another kind of topic; by topic.";
 
     private final @Nullable MeterRegistry registry;
     private final Tags tags;
@@ -113,6 +117,7 @@ final class Meters implements Transport.Traffic {
         registerGauge(GossipMeter.UNREACHED, ofTopic, topic, LocalTopic::unreachedMembers);
         registerGauge(GossipMeter.SUBSCRIBERS, ofTopic, topic, LocalTopic::subscriberCount);
         registerCounter(GossipMeter.CONFLATED_FOR_SUBSCRIBERS, ofTopic, topic, LocalTopic::conflatedCount);
+        registerCounter(GossipMeter.UNREADABLE, "entries", UNREADABLE, ofTopic, topic, LocalTopic::unreadableCount);
     }
 
     /** Registers the meters of a durable topic's journal. */
@@ -170,11 +175,16 @@ final class Meters implements Transport.Traffic {
     }
 
     private <T> void registerCounter(GossipMeter meter, Tags meterTags, T source, ToDoubleFunction<T> value) {
+        registerCounter(meter.meterName(), meter.unit(), meter.description(), meterTags, source, value);
+    }
+
+    private <T> void registerCounter(
+            String name, String unit, String description, Tags meterTags, T source, ToDoubleFunction<T> value) {
         if (registry != null) {
-            removeStale(registry, new Meter.Id(meter.meterName(), meterTags, meter.unit(), null, Meter.Type.COUNTER));
-            registered.add(FunctionCounter.builder(meter.meterName(), source, value)
-                    .description(meter.description())
-                    .baseUnit(meter.unit())
+            removeStale(registry, new Meter.Id(name, meterTags, unit, null, Meter.Type.COUNTER));
+            registered.add(FunctionCounter.builder(name, source, value)
+                    .description(description)
+                    .baseUnit(unit)
                     .tags(meterTags)
                     .register(registry));
         }

@@ -4,6 +4,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.NodeId;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access of the library's other modules and of a simulated cluster to the insides of a node. Not for applications.
@@ -26,4 +27,7 @@ public interface SharedTopics {
     void checkConsistency();
 
     boolean isObserver();
+
+    /** Sets a reason of health that leaves the state as it is; null removes that of the subject. */
+    void setRemark(String subject, @Nullable String reason);
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.node;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
+import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
@@ -17,6 +18,7 @@ import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.OwnershipGuard;
 import io.fluxgossip.node.topic.PropagationTimers;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
@@ -90,6 +92,8 @@ final class TopicFactory {
 
         Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
         WriteReceipts receipts = new WriteReceipts(loop, core, waits, members, joining, connections, spec.name());
+        ForeignEntries foreign = new ForeignEntries(loop::now);
+        replica.setOtherKindListener(foreign::onRefused);
         return new LocalTopic<>(
                 loop,
                 core,
@@ -102,7 +106,9 @@ final class TopicFactory {
                 logBudget,
                 spec,
                 replica,
-                MergedTopics.createMergedState(spec, replica, loop, settings, members),
+                foreign,
+                new OwnershipGuard(loop.id(), spec.name(), settings.isStrict()),
+                MergedTopics.createMergedState(spec, replica, loop, settings, members, foreign),
                 PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name())));
     }
 

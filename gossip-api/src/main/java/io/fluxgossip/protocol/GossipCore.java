@@ -33,6 +33,7 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -99,6 +100,15 @@ public final class GossipCore {
 
     public Mode mode(String topic) {
         return topics.get(topic).mode();
+    }
+
+    /** Returns the present members that have said that they have a topic open, the connected ones first. */
+    public List<NodeId> holders(String topic) {
+        OpenTopic open = topics.get(topic);
+        return open.recipients().all().stream()
+                .filter(open.holders()::holds)
+                .sorted(Comparator.comparing(member -> !parts.links.isConnected(member)))
+                .toList();
     }
 
     /** Returns whether no message is being sent, waits to be sent, or awaits an answer. */

@@ -7,12 +7,14 @@ import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.model.StorageException;
+import io.fluxgossip.node.SharedTopics;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.MemoryStorage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -125,11 +127,19 @@ public final class GossipAutoConfiguration {
                         "the cluster must have a name: set this, or spring.application.name");
             }
 
+            Optional<String> keyMistake = MissingKeys.find(settings.keys(), environment);
+            if (keyMistake.isPresent() && further.strict()) {
+                throw new InvalidConfigurationPropertyValueException(
+                        "fluxgossip.strict", true, keyMistake.orElseThrow());
+            }
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
             RSocketGossip node = ConfiguredNode.of(cluster, settings, further, areSeedsOfDns, bundles)
                     .node();
             if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings, further, environment)) {
                 node = node.node(spec -> spec.joinWithin(LOCAL_JOIN).joinUnansweredWithin(LOCAL_UNANSWERED));
+            }
+            if (further.strict()) {
+                node = node.node(NodeSpec::strict);
             }
             MeterRegistry registry = meters.getIfUnique();
             if (registry != null) {
@@ -143,7 +153,9 @@ public final class GossipAutoConfiguration {
                 node = customizer.customize(node);
             }
             try {
-                return node.startNow(START);
+                GossipNode started = node.startNow(START);
+                keyMistake.ifPresent(mistake -> report(started, mistake));
+                return started;
             } catch (CannotListenException | StorageException taken) {
                 if (!beans.containsBean(TestContexts.MARK)) {
                     throw taken;
@@ -163,6 +175,11 @@ public final class GossipAutoConfiguration {
             return Objects.requireNonNull((registry == null ? spec : spec.meters(registry))
                     .start(new NoNetwork(Integer.MAX_VALUE))
                     .block(START));
+        }
+
+        private static void report(GossipNode node, String keyMistake) {
+            LOG.warn(keyMistake);
+            ((SharedTopics) node).setRemark(MissingKeys.PROPERTY, keyMistake);
         }
 
         /**

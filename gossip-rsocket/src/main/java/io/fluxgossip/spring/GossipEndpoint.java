@@ -8,6 +8,7 @@ import io.fluxgossip.Health;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.Watch;
+import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import java.time.Duration;
@@ -56,6 +57,8 @@ final class GossipEndpoint {
     record Overview(
             String node,
             String address,
+            Health.State state,
+            List<String> reasons,
             List<Peer> members,
             Map<String, TopicState> topics,
             Map<String, Integer> running) {}
@@ -87,6 +90,7 @@ final class GossipEndpoint {
 
     @ReadOperation
     Mono<Overview> overview() {
+        Health health = node.currentHealth();
         List<Peer> members = node.currentMembers().stream()
                 .map(member ->
                         new Peer(member.name(), member.address(), member.state().toString(), member.tags()))
@@ -94,8 +98,14 @@ final class GossipEndpoint {
         return Flux.fromIterable(topics)
                 .flatMap(topic -> state(topic).map(state -> Map.entry(topic.name(), state)))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue, TreeMap::new)
-                .map(states ->
-                        new Overview(node.id().name(), node.address().toString(), members, states, node.runningWork()));
+                .map(states -> new Overview(
+                        node.id().name(),
+                        node.address().toString(),
+                        health.state(),
+                        health.reasons(),
+                        members,
+                        states,
+                        node.runningWork()));
     }
 
     /** Shows which members have a key, and why others do not. */
@@ -108,9 +118,10 @@ final class GossipEndpoint {
     }
 
     private <K, V> Mono<KeyState> key(ReadableTopic<K, V> topic, String text, boolean isValueShown) {
-        return Mono.justOrEmpty(topic.keys().stream()
+        return Mono.defer(() -> Mono.justOrEmpty(topic.keys().stream()
                         .filter(key -> String.valueOf(key).equals(text))
-                        .findFirst())
+                        .findFirst()))
+                .filter(key -> topic.get(key) != null)
                 .flatMap(key -> topic.changes(Watch.keys(key)).next())
                 .ofType(Change.Put.class)
                 .flatMap(put -> topic.explain(put.version())
@@ -125,10 +136,26 @@ final class GossipEndpoint {
                                                 holder ->
                                                         holder.receipt().name().toLowerCase(Locale.ROOT))),
                                 List.of())))
+                .onErrorResume(CodecException.class, failure -> Mono.just(unreadable(failure, isValueShown)))
                 .defaultIfEmpty(new KeyState(false, null, null, Map.of(), whyAbsent()));
     }
 
-    /** This node has not received the key, so only its own state can be the reason. */
+    /** The codec's own message may quote the value. */
+    private static KeyState unreadable(CodecException failure, boolean isValueShown) {
+        String cause = isValueShown
+                ? String.valueOf(failure.getMessage())
+                : Objects.requireNonNullElse(failure.getCause(), failure)
+                        .getClass()
+                        .getName();
+        return new KeyState(
+                true,
+                null,
+                null,
+                Map.of(),
+                List.of("this node holds the key, but its value cannot be decoded: " + cause));
+    }
+
+    /** This node has not received the key or cannot decode it, so only its own state can be the reason. */
     private List<String> whyAbsent() {
         Health health = node.currentHealth();
         return health.reasons().isEmpty()

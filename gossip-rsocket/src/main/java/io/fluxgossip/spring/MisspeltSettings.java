@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -48,6 +50,13 @@ final class MisspeltSettings {
     @Bean
     static InitializingBean gossipMisspeltSettings(Environment environment) {
         return () -> new MisspeltSettings().warn(environment);
+    }
+
+    @Bean
+    @ConditionalOnProperty("fluxgossip.features")
+    @ConditionalOnMissingClass("dev.openfeature.sdk.OpenFeatureAPI")
+    static InitializingBean gossipMissingFeatureSdk() {
+        return () -> LOG.warn("fluxgossip.features has no effect without the dependency dev.openfeature:sdk");
     }
 
     private void addSettings(String prefix, Class<?> type) {

@@ -18,6 +18,9 @@ import org.springframework.util.unit.DataSize;
  * @param failAfterRefusing Time for which the address of a member must refuse connections before the member has failed:
  *     4.5 intervals by default.
  * @param evictOnCachePut Whether a method with CachePut evicts its key from the caches of the other instances.
+ * @param strict Whether mistakes of a deployment are refused instead of reported: unreadable values, another kind of
+ *     topic, a missing cluster key, and an update of a value that another member owns.
+ * @param discoveryFollowsReadiness Whether this instance is offered to other members only while it accepts traffic.
  */
 @ConfigurationProperties("fluxgossip")
 record NodeProperties(
@@ -26,4 +29,6 @@ record NodeProperties(
         @DefaultValue("true") boolean enabled,
         @Nullable DataSize heapBudget,
         @Nullable Duration failAfterRefusing,
-        @DefaultValue("true") boolean evictOnCachePut) {}
+        @DefaultValue("true") boolean evictOnCachePut,
+        @DefaultValue("false") boolean strict,
+        @DefaultValue("true") boolean discoveryFollowsReadiness) {}

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /**
@@ -35,11 +36,7 @@ record Readiness(String status, Map<String, Object> details) {
                     Map<String, Object> details = new LinkedHashMap<>();
                     details.put("state", health.state());
                     details.put("since", health.since());
-                    details.put(
-                            "reasons",
-                            isCatchingUp
-                                    ? List.of("the node is fetching the entries of other members")
-                                    : health.reasons());
+                    details.put("reasons", isCatchingUp ? reasonsNotReady(health) : health.reasons());
                     details.put("others", node.currentMembers().size());
                     return new Readiness(statusOf(health, isReady, wasReady.get()), details);
                 });
@@ -58,5 +55,10 @@ record Readiness(String status, Map<String, Object> details) {
             case ISOLATED, DEGRADED -> wasReady;
         };
         return serves ? "UP" : "OUT_OF_SERVICE";
+    }
+
+    private static List<String> reasonsNotReady(Health health) {
+        return Stream.concat(health.reasons().stream(), Stream.of("the node is fetching the entries of other members"))
+                .toList();
     }
 }

@@ -11,7 +11,9 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -151,5 +153,39 @@ class GossipEndpointTest {
                             .orElse("");
                     assertThat(answer).contains("unknown topic flugs; open topics are [flags]");
                 });
+    }
+
+    @Test
+    void endpointShowsHealthAndTellsThatAValueIsUnreadable() {
+        TopicSpec<String, Long> stock = TopicSpec.of("stock", Codec.utf8(), Codec.json(Long.class));
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            cluster.node("n1")
+                    .topic(TopicSpec.of("stock", Codec.utf8(), Codec.utf8()))
+                    .put("tea", "plenty")
+                    .block();
+            GossipNode node = cluster.node("n2");
+            Topic<String, Long> topic = node.topic(stock);
+            cluster.advance(Duration.ofSeconds(5));
+            cluster.runByItself();
+
+            Applications.web(Applications.Flags.class)
+                    .withBean(GossipNode.class, () -> node)
+                    .withBean("stockTopic", Topic.class, () -> topic)
+                    .withPropertyValues("management.endpoints.web.exposure.include=gossip")
+                    .run(context -> {
+                        Function<String, Mono<String>> read =
+                                path -> Applications.client(context.getSourceApplicationContext())
+                                        .get()
+                                        .uri("/actuator/gossip" + path)
+                                        .responseContent()
+                                        .aggregate()
+                                        .asString();
+                        assertThat(read.apply("/stock/tea").block(Applications.LIMIT))
+                                .contains("\"present\":true", "cannot be decoded")
+                                .doesNotContain("plenty");
+                        assertThat(read.apply("").block(Applications.LIMIT))
+                                .contains("\"state\":\"UP\"", "1 of 1 sampled values are unreadable");
+                    });
+        }
     }
 }

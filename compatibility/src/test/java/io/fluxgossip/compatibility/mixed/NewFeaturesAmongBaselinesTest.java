@@ -53,6 +53,10 @@ class NewFeaturesAmongBaselinesTest {
         private final List<GossipNode> current = new ArrayList<>();
 
         Cluster(long seed) {
+            this(seed, versions);
+        }
+
+        Cluster(long seed, List<VersionLoader> versions) {
             random = new SplittableRandom(seed);
             wire = new VirtualWire(time, random.split());
             time.advanceTimeTo(Instant.parse("2026-01-01T00:00:00Z"));
@@ -190,6 +194,37 @@ class NewFeaturesAmongBaselinesTest {
                         "old" + i, isReported ? MemberTopics.Status.REPORTED : MemberTopics.Status.EARLIER_VERSION);
             }
             assertThat(reports.getNow(Map.of())).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void strictNodeBesideEachBaselineIsReadyOnlyIfItCanReadTheTopic() {
+        for (VersionLoader version : versions) {
+            try (Cluster cluster = new Cluster(1, List.of(version))) {
+                for (int i = 0; i < 10; i++) {
+                    cluster.old.get(0).write("k" + i, "text");
+                }
+                cluster.time.advanceTimeBy(ofSeconds(5));
+
+                CompletableFuture<Void> unreadable = cluster.start(NodeSpec::strict)
+                        .topic(TopicSpec.of("t", Codec.utf8(), Codec.json(Long.class)))
+                        .ready()
+                        .toFuture();
+                CompletableFuture<Void> otherKind = cluster.start(NodeSpec::strict)
+                        .topic(TopicSpec.counter("t", Codec.utf8()))
+                        .ready()
+                        .toFuture();
+                cluster.time.advanceTimeBy(ofSeconds(30));
+                CompletableFuture<Void> correct = cluster.start(NodeSpec::strict)
+                        .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()))
+                        .ready()
+                        .toFuture();
+                cluster.time.advanceTimeBy(ofSeconds(10));
+
+                assertThat(unreadable).isNotDone();
+                assertThat(otherKind).isNotDone();
+                assertThat(correct).isCompleted();
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.node.loop.RefusalLog;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.merge.MergeKind;
 import io.fluxgossip.protocol.merge.MergedStore;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Collections;
@@ -20,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -40,6 +43,8 @@ public final class EntryCodec<K, V> {
     private final Codec<V> valueDecoder;
     private final Store store;
     private final RefusalLog log;
+    private final AtomicLong failures = new AtomicLong();
+    private volatile Runnable onFailure = () -> {};
 
     /** Whether a key has shown that other versions of Jackson encode its type differently. */
     private volatile boolean hasOtherEncodings;
@@ -172,6 +177,32 @@ public final class EntryCodec<K, V> {
         return decode("value", valueDecoder, bytesOf(entry), entry.key());
     }
 
+    /** Decodes the key and the value of an entry, and returns the error; empty if both are readable. */
+    public Optional<CodecException> tryDecode(Entry entry) {
+        try {
+            decode("key", parts.keys(), entry.key(), entry.key());
+            decodeValue(entry);
+            return Optional.empty();
+        } catch (CodecException unreadable) {
+            return Optional.of(unreadable);
+        }
+    }
+
+    /** Whether an entry of the store is a cell, although the topic is not open as a merging one. */
+    public boolean isForeign(Entry entry) {
+        return parts.merging() == null && MergeKind.isCell(entry);
+    }
+
+    /** Returns how often a key or value could not be decoded. */
+    public long failures() {
+        return failures.get();
+    }
+
+    /** Sets the listener that runs on the reader's thread after each of those failures. */
+    public void setFailureListener(Runnable listener) {
+        onFailure = listener;
+    }
+
     private static Bytes bytesOf(Entry entry) {
         return Objects.requireNonNull(entry.value(), "a tombstone has no value");
     }
@@ -183,14 +214,14 @@ public final class EntryCodec<K, V> {
 
     /** Decodes a value; returns null if it is unreadable and is to be skipped (see {@link #decodeOrSkip}). */
     public @Nullable V decodeValueIfReadable(Entry entry) {
-        return decodeOrSkip("value", valueDecoder, bytesOf(entry), entry.key());
+        return isForeign(entry) ? null : decodeOrSkip("value", valueDecoder, bytesOf(entry), entry.key());
     }
 
     /** Decodes entries into an unmodifiable map, without those whose key or value is skipped as unreadable. */
     public Map<K, V> decodeAll(Iterable<Entry> entries) {
         Map<K, V> decoded = new HashMap<>();
         for (Entry entry : entries) {
-            K key = decodeKeyIfReadable(entry.key());
+            K key = isForeign(entry) ? null : decodeKeyIfReadable(entry.key());
             V value = key == null ? null : decodeValueIfReadable(entry);
             if (value != null) {
                 decoded.put(key, value);
@@ -220,6 +251,8 @@ public final class EntryCodec<K, V> {
         try {
             return codec.decode(bytes);
         } catch (Throwable fault) {
+            failures.incrementAndGet();
+            onFailure.run();
             throw new CodecException(
                     "the " + role + " of entry '" + key + "' in topic '" + topic + "', " + bytes.size()
                             + " bytes, cannot be decoded by " + codec + "; the entry stays as it is: " + fault,

@@ -8,6 +8,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.MergedCodecs;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.RefusalLog;
 import io.fluxgossip.node.loop.ThrottledLog;
@@ -37,7 +38,12 @@ public final class MergedTopics {
      * has from the journal. Returns null if the spec is not that of a merging topic.
      */
     public static @Nullable MergedTopic createMergedState(
-            TopicSpec<?, ?> spec, Replica replica, Loop loop, NodeSettings settings, Members members) {
+            TopicSpec<?, ?> spec,
+            Replica replica,
+            Loop loop,
+            NodeSettings settings,
+            Members members,
+            ForeignEntries foreign) {
         MergeSettings merging = Access.parts(spec, SpecParts.class).merging();
         if (merging == null) {
             return null;
@@ -51,8 +57,11 @@ public final class MergedTopics {
                 merging,
                 spec.config(),
                 new MemberPresence(members, loop.id(), mayWrite),
-                (entry, fault) -> log.logRefusal("ignored an incompatible entry of " + entry.origin() + " in topic '"
-                        + spec.name() + "'; that node may have opened the topic as another kind: " + fault),
+                (entry, fault) -> {
+                    foreign.onHeld(entry);
+                    log.logRefusal("ignored an incompatible entry of " + entry.origin() + " in topic '" + spec.name()
+                            + "'; that node may have opened the topic as another kind: " + fault);
+                },
                 () -> warnings.write("counters of topic '" + spec.name()
                         + "' may have lost additions: this node was cut off for longer than twice tombstoneTtl,"
                         + " and for 30 days or while more than 64 writers of a counter departed"));

@@ -3,6 +3,7 @@ package io.fluxgossip.node.pipeline;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
@@ -57,6 +58,9 @@ public final class Inlet {
     private final OrderedGate opening;
 
     private volatile State state = State.OPEN;
+
+    /** Why calls fail on a strict node; null if they do not. Belongs to the loop. */
+    private @Nullable String heldBackReason;
 
     private enum State {
         OPEN,
@@ -248,6 +252,9 @@ public final class Inlet {
             throw new TopicClosedException(topic);
         }
         loop.checkWritable();
+        if (heldBackReason != null) {
+            throw new NotReadyException(heldBackReason);
+        }
         return input.call();
     }
 
@@ -313,5 +320,16 @@ public final class Inlet {
 
     public boolean isClosed() {
         return state != State.OPEN;
+    }
+
+    /** Makes calls fail with this reason; null ends that. */
+    public void holdBack(@Nullable String reason) {
+        assert loop.isWithin();
+        heldBackReason = reason;
+    }
+
+    public boolean isHeldBack() {
+        assert loop.isWithin();
+        return heldBackReason != null;
     }
 }

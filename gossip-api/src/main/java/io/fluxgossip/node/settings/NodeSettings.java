@@ -26,6 +26,7 @@ import reactor.core.scheduler.Scheduler;
  * @param heapBudget the heap that the entries of all topics may take
  * @param failAfterRefusing how long the address of a member must refuse connections before the member has failed; empty
  *     for the default of the failure detection
+ * @param isStrict whether mistakes of a deployment are refused, and not only reported
  */
 public record NodeSettings(
         String cluster,
@@ -39,7 +40,8 @@ public record NodeSettings(
         int maxMessageBytes,
         JoinRules joinRules,
         HeapBudget heapBudget,
-        Optional<Duration> failAfterRefusing) {
+        Optional<Duration> failAfterRefusing,
+        boolean isStrict) {
 
     public NodeSettings {
         if (config.deltaBytes() > maxMessageBytes / 2) {

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 final class Jobs<K, V> {
 
     /** Number of rows without a job whose last runs are remembered. */
-    private static final int MAX_PACES = 4_096;
+    private static final int MAX_RESTART_HISTORIES = 4_096;
 
     private final Job.Shared<K, V> shared;
     private final Coordination coordination;
@@ -32,7 +32,7 @@ final class Jobs<K, V> {
     private final Function<Set<String>, Mono<Void>> catchUp;
 
     private final Map<K, Job<K, V>> jobs = new HashMap<>();
-    private final Map<K, RestartHistory> restartsByKey = new RecentMap<>(MAX_PACES);
+    private final Map<K, RestartHistory> restartsByKey = new RecentMap<>(MAX_RESTART_HISTORIES);
 
     /** The jobs that were running when their rows ceased to belong to this candidate. */
     private final Set<Job<K, V>> moving = new LinkedHashSet<>();

@@ -23,9 +23,11 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
+import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.event.EventLog;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
@@ -44,6 +46,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
+import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
@@ -94,6 +97,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private final TopicSpec<K, V> spec;
     private final EntryCodec<K, V> codec;
     private final Replica replica;
+    private final ForeignEntries foreign;
+    private final OwnershipGuard ownership;
 
     /** The entries that readers see: the replica itself, or the merged values of a merging topic. */
     private final Store store;
@@ -119,6 +124,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private final Mono<Void> ready;
     private final Mono<Void> leave;
     private final long openedMillis;
+    private volatile long readyMillis;
 
     private final AtomicBoolean isReadyObserved = new AtomicBoolean();
     private volatile Mode mode;
@@ -161,6 +167,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             LogBudget logBudget,
             TopicSpec<K, V> spec,
             Replica replica,
+            ForeignEntries foreign,
+            OwnershipGuard ownership,
             @Nullable MergedTopic merged,
             @Nullable PropagationTimers propagationTimers) {
         this.loop = loop;
@@ -176,6 +184,8 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.agreement = agreement;
         this.spec = spec;
         this.replica = replica;
+        this.foreign = foreign;
+        this.ownership = ownership;
         this.propagationTimers = propagationTimers;
         this.store = merged == null ? replica : merged.store();
         this.codec = new EntryCodec<>(spec, store, loop::now);
@@ -223,6 +233,31 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         return codec;
     }
 
+    /** Returns the entries that readers see. */
+    public Store store() {
+        return store;
+    }
+
+    public ForeignEntries foreignEntries() {
+        return foreign;
+    }
+
+    public long unreadableCount() {
+        return codec.failures() + foreign.total();
+    }
+
+    public TopicInfo.Kind kind() {
+        MergeSettings merging = codec.parts().merging();
+        if (merging == null) {
+            return replica.holdsEvents() ? TopicInfo.Kind.EVENTS : TopicInfo.Kind.VALUES;
+        }
+        return switch (merging.kind()) {
+            case COUNTER -> TopicInfo.Kind.COUNTERS;
+            case SET -> TopicInfo.Kind.SETS;
+            case REGISTER -> TopicInfo.Kind.SIBLINGS;
+        };
+    }
+
     /** Returns the cells of a merging topic, the entries that each writer has of its own. Fails for other topics. */
     public MergedCells<K, V> cells() {
         return Objects.requireNonNull(cells, "only a merging topic has cells");
@@ -236,6 +271,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     /** Called before the calls that wait until the topic is ready are released. */
     public void onReady() {
         assert loop.isWithin();
+        readyMillis = loop.now();
         if (events != null) {
             events.onTopicReady();
         }
@@ -255,7 +291,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                 loop.id().name(),
                 name(),
                 replica.size(),
-                loop.now() - openedMillis);
+                readyMillis - openedMillis);
     }
 
     // Writes
@@ -316,6 +352,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         if (value == null) {
             return Inlet.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
         }
+        ownership.checkUpdateOf(held);
         return Inlet.Attempt.of(
                 oldValue == null
                         ? new PendingWrite(key, value, codec.parts().lease(), isUnchanged)
@@ -447,7 +484,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public int size() {
-        return store.size();
+        return cells == null ? Math.max(0, store.size() - foreign.heldCount()) : store.size();
     }
 
     @Override
@@ -561,11 +598,15 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
             events.onEventsChanged();
             return;
         }
+        for (int i = 0; i < updates.size(); i++) {
+            foreign.onReplaced(updates.get(i).key());
+            trackIfForeign(updates.get(i).entry());
+        }
         if (cells == null) {
             publish(updates);
         } else {
             cells.onUpdates(updates);
-            replica.chargeMergedKeys(store.size());
+            replica.chargeMergedKeys(store.size(), cells.store().elementCount());
         }
         if (propagationTimers != null) {
             updates.stream()
@@ -577,6 +618,13 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     private void publish(List<? extends KeyChange<Bytes, Entry>> changes) {
         streams.changed(changes);
         wholeTopic.onUpdates(changes);
+    }
+
+    /** A merging topic finds its foreign entries when it decodes the cells. */
+    private void trackIfForeign(@Nullable Entry entry) {
+        if (entry != null && codec.isForeign(entry)) {
+            foreign.onHeld(entry);
+        }
     }
 
     @Override
@@ -680,7 +728,10 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         }
         if (cells != null) {
             cells.onOpened(replica);
-            replica.chargeMergedKeys(store.size());
+            replica.chargeMergedKeys(store.size(), cells.store().elementCount());
+        }
+        if (lifecycle.content() != null) {
+            replica.liveEntries().forEach(this::trackIfForeign);
         }
         streams.onOpened();
         wholeTopic.onOpened();

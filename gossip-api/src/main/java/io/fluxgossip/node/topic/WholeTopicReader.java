@@ -87,6 +87,7 @@ final class WholeTopicReader<K, V> {
     /** See {@link ReadableTopic#keys}. */
     Set<K> keys() {
         return visibleEntries()
+                .filter(entry -> !codec.isForeign(entry))
                 .flatMap(entry -> Stream.ofNullable(codec.decodeKeyIfReadable(entry.key())))
                 .collect(Collectors.toUnmodifiableSet());
     }

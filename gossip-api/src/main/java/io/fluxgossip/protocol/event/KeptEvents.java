@@ -118,6 +118,7 @@ public final class KeptEvents {
         Lease lease = entry.lease();
         if (lease == null || !lease.isTimed() || !senders.add(entry)) {
             replica.remove(entry);
+            replica.reportOtherKind(entry.origin());
             context.add(new Effect.Refused(
                     entry.origin().life(),
                     "from " + entry.origin() + " in event topic '" + topic.name()

@@ -66,14 +66,14 @@ public final class MergedStore implements Store {
         }
     }
 
-    private volatile Snapshot snapshot = new Snapshot(HashTrie.empty(), 0);
+    private volatile Snapshot snapshot = new Snapshot(HashTrie.empty(), 0, 0);
 
     /**
      * All keys that have a cell, at one moment.
      *
      * @param shownCount number of keys for which readers see a value
      */
-    private record Snapshot(HashTrie<Bytes, MergedKey> keys, int shownCount) {
+    private record Snapshot(HashTrie<Bytes, MergedKey> keys, int shownCount, int elementCount) {
         Cells cellsOf(Bytes key, MergeKind kind) {
             MergedKey merged = keys.get(key);
             return merged == null ? kind.emptyCells() : merged.cells();
@@ -124,7 +124,7 @@ public final class MergedStore implements Store {
         Snapshot next = snapshot;
         for (Entry cell : cells) {
             try {
-                Slot slot = Slot.fromCellKey(cell.key());
+                Slot slot = kind.slotOf(cell);
                 next = withCells(next, slot, next.cellsOf(slot.key(), kind).with(slot, cell), cell);
                 slots.put(cell, slot);
             } catch (RuntimeException malformed) {
@@ -149,7 +149,12 @@ public final class MergedStore implements Store {
                 (first, last) -> new Change(first.key, first.before, last.after));
         return new Snapshot(
                 current.keys.with(slot.key(), stored),
-                current.shownCount + (cellsAfter.isShown() ? 1 : 0) - (cellsBefore.isShown() ? 1 : 0));
+                current.shownCount + (cellsAfter.isShown() ? 1 : 0) - (cellsBefore.isShown() ? 1 : 0),
+                current.elementCount + elementsOf(cellsAfter) - elementsOf(cellsBefore));
+    }
+
+    private static int elementsOf(Cells cells) {
+        return cells instanceof SetCells set ? set.registers().size() : 0;
     }
 
     /** Returns the changes of keys since the last call, one for each key. */
@@ -180,6 +185,11 @@ public final class MergedStore implements Store {
 
     public LargeSets largeSets() {
         return largeSets;
+    }
+
+    /** Returns the number of elements that have a cell, in all sets together. */
+    public int elementCount() {
+        return snapshot.elementCount;
     }
 
     /** Whether the set under a key contains an element. */

@@ -127,7 +127,7 @@ public final class MergedTopic {
 
     private boolean replacesHeldCell(Entry cell) {
         try {
-            Slot slot = Slot.fromCellKey(cell.key());
+            Slot slot = settings.kind().slotOf(cell);
             return store.cellsOf(slot.key()).isAnyReplacedBy(slot, cell);
         } catch (RuntimeException malformed) {
             return false;
@@ -136,7 +136,7 @@ public final class MergedTopic {
 
     private boolean isCell(Entry entry) {
         try {
-            settings.kind().emptyCells().with(Slot.fromCellKey(entry.key()), entry);
+            settings.kind().emptyCells().with(settings.kind().slotOf(entry), entry);
             return true;
         } catch (RuntimeException malformed) {
             return false;

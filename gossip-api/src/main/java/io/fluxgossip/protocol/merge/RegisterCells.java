@@ -63,6 +63,9 @@ final class RegisterCells implements Cells {
             for (long dotsLeft = header / 2; dotsLeft > 0; dotsLeft--) {
                 context.add(new Dot(in.readFixed64(), in.readVarint()));
             }
+            if (!hasValue && (context.isEmpty() || !in.isAtEnd())) {
+                throw new IllegalArgumentException("a removal consists of a context");
+            }
             return new RegisterCell(
                     entry,
                     dot,
@@ -95,6 +98,11 @@ final class RegisterCells implements Cells {
 
     private static boolean isInAnyContext(Dot write, List<RegisterCell> cells) {
         return cells.stream().anyMatch(cell -> cell.context.covers(write));
+    }
+
+    /** Whether any cell has a value of at least one byte, which those of a set never have. */
+    boolean hasValueBytes() {
+        return cells.stream().anyMatch(cell -> cell.value != null && cell.value.size() > 0);
     }
 
     /**

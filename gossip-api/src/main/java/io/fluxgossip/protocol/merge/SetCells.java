@@ -27,7 +27,11 @@ record SetCells(HashTrie<Bytes, RegisterCells> registers, int size, long checksu
 
     @Override
     public SetCells with(Slot slot, Entry entry) {
-        return withRegister(slot, registerOf(slot.element()).with(slot, entry));
+        RegisterCells register = registerOf(slot.element()).with(slot, entry);
+        if (register.hasValueBytes()) {
+            throw new IllegalArgumentException("an element of a set has no value");
+        }
+        return withRegister(slot, register);
     }
 
     @Override

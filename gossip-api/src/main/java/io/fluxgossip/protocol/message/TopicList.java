@@ -3,14 +3,16 @@ package io.fluxgossip.protocol.message;
 import io.fluxgossip.model.Names;
 import io.fluxgossip.model.TopicInfo;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Some of the open topics of a node, sorted by name. The requester asks for the next ones until a list is empty.
  *
  * @param failed the members that the node considers failed, newest first; null in all but the last, empty list
+ * @param notReady the names of those of these topics with which the node does not serve yet
  */
-public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed) {
+public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed, Set<String> notReady) {
 
     /** A member that the sender has considered failed for {@code ageMillis}. */
     public record Failure(MemberState member, long ageMillis) {}
@@ -23,11 +25,16 @@ public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed) 
 
     public TopicList {
         topics = List.copyOf(topics);
+        notReady = Set.copyOf(notReady);
         failed = failed == null ? null : List.copyOf(failed);
         topics.forEach(topic -> Names.bytes(topic.name())); // Observers open topics by these names.
     }
 
     public TopicList(List<TopicInfo> topics) {
         this(topics, null);
+    }
+
+    public TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed) {
+        this(topics, failed, Set.of());
     }
 }

@@ -28,18 +28,22 @@ public final class HeapBudget {
 
     /** The kinds of entries, each with the bytes of its objects and of its slots in tables, histories and streams. */
     public enum Kind {
-        VALUE(152),
+        VALUE(152, 100),
         /** Includes the lifetime. */
-        EVENT(182),
-        /** An entry of a merging topic whose keys have one value or siblings. */
-        REGISTER_CELL(292),
-        /** An entry of a topic of counters or sets. */
-        COUNTER_OR_SET_CELL(422);
+        EVENT(182, 100),
+        /**
+         * A cell with a sibling or an element. It is also held in parsed form, and a third time once it has been read.
+         */
+        REGISTER_CELL(230, 240),
+        /** A cell of a counter, whose absorbed counts stay encoded. */
+        COUNTER_CELL(350, 100);
 
         private final int overheadBytes;
+        private final int copiesPercent;
 
-        Kind(int overheadBytes) {
+        Kind(int overheadBytes, int copiesPercent) {
             this.overheadBytes = overheadBytes;
+            this.copiesPercent = copiesPercent;
         }
     }
 
@@ -49,8 +53,8 @@ public final class HeapBudget {
     /** Bytes of one key of a merging topic, besides its cells. */
     private static final int MERGED_KEY_BYTES = 225;
 
-    /** A cell is also held in parsed form, and a third time once it has been read. */
-    private static final int CELL_COPIES_PERCENT = 240;
+    /** Bytes of one element of a set, besides its cells. */
+    private static final int ELEMENT_BYTES = 140;
 
     /** The size of objects with references of 8 bytes. */
     private static final int WIDE_REFERENCES_PERCENT = 135;
@@ -126,7 +130,9 @@ public final class HeapBudget {
         private final Kind kind;
         private final boolean holdsEvents;
         private long topicBytes;
-        private int mergedKeys;
+
+        /** The part of the bytes that is charged for merged keys and elements. */
+        private long mergedBytes;
 
         private Account(Kind kind) {
             this.kind = kind;
@@ -140,23 +146,23 @@ public final class HeapBudget {
         /** Estimates the heap, in bytes, of an entry whose key and value together have {@code payloadBytes}. */
         long estimateHeapBytes(int payloadBytes) {
             long allocated = allocatedBytes.applyAsLong(payloadBytes);
-            boolean isCell = kind != Kind.VALUE && !holdsEvents;
-            return scaled(kind.overheadBytes) + (isCell ? allocated * CELL_COPIES_PERCENT / 100 : allocated);
+            return scaled(kind.overheadBytes) + allocated * kind.copiesPercent / 100;
         }
 
         private long scaled(int overheadBytes) {
             return (long) overheadBytes * overheadPercent / 100;
         }
 
-        /** Records the number of keys of a merging topic. */
-        void setMergedKeys(int count) {
-            add((count - mergedKeys) * scaled(MERGED_KEY_BYTES));
-            mergedKeys = count;
+        /** Records the number of keys of a merging topic, and that of the elements of all its sets. */
+        void setMergedKeys(int keys, int elements) {
+            long bytes = keys * scaled(MERGED_KEY_BYTES) + elements * scaled(ELEMENT_BYTES);
+            add(bytes - mergedBytes);
+            mergedBytes = bytes;
         }
 
         /** Returns the bytes that are charged for entries. */
         long entryBytes() {
-            return topicBytes - mergedKeys * scaled(MERGED_KEY_BYTES);
+            return topicBytes - mergedBytes;
         }
 
         /** Tombstones are not charged: {@code maxTombstones} limits them, and a delete should make room at once. */
@@ -221,7 +227,7 @@ public final class HeapBudget {
 
         /** Returns the most by which the last write that a node accepts can exceed a limit. */
         private long chargedAfterCheck() {
-            return scaled(LEASE_BYTES + MERGED_KEY_BYTES);
+            return scaled(LEASE_BYTES + MERGED_KEY_BYTES + (kind == Kind.REGISTER_CELL ? ELEMENT_BYTES : 0));
         }
 
         /** Returns whether the topic could not grow to twice its size. */

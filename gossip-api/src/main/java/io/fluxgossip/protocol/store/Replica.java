@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class Replica implements Store {
     private final String topic;
     private NodeId writer;
     private TopicKind kind;
+    private Consumer<NodeId> onOtherKind = origin -> {};
     private final KeyIndex keyIndex;
     private final Capacity capacity;
     private final RunMerge merge;
@@ -101,6 +103,18 @@ public final class Replica implements Store {
     public void becomeMerging(Predicate<Entry> replacesOtherCells) {
         kind = TopicKind.MERGING;
         capacity.setReplacementTest(replacesOtherCells);
+    }
+
+    /** Sets the listener for {@link #reportOtherKind}. */
+    public void setOtherKindListener(Consumer<NodeId> listener) {
+        onOtherKind = listener;
+    }
+
+    /**
+     * Reports that an entry of this origin is not kept, because it is an event and the topic has state, or the reverse.
+     */
+    public void reportOtherKind(NodeId origin) {
+        onOtherKind.accept(origin);
     }
 
     void setLimits(Limits limits) {
@@ -424,9 +438,9 @@ public final class Replica implements Store {
         keyIndex.chargeTo(budget.openAccount(kind));
     }
 
-    /** Charges the heap budget for the keys into which the entries of a merging topic are grouped. */
-    public void chargeMergedKeys(int count) {
-        keyIndex.heapAccount().setMergedKeys(count);
+    /** Charges the heap budget for the keys and elements into which the entries of a merging topic are grouped. */
+    public void chargeMergedKeys(int keys, int elements) {
+        keyIndex.heapAccount().setMergedKeys(keys, elements);
     }
 
     /** Returns the memory of the entries to the heap budget. Called when the topic is closed. */

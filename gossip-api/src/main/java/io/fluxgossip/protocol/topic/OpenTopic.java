@@ -195,6 +195,7 @@ public final class OpenTopic {
      */
     public Run withLeasesChecked(Run run) {
         if (!replica.holdsEvents() && run.entries().stream().anyMatch(EventKey::isEvent)) {
+            replica.reportOtherKind(run.origin());
             context.add(new Effect.Refused(
                     run.origin().life(),
                     "events of " + run.origin() + " in topic '" + name()

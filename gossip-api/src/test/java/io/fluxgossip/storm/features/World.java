@@ -292,7 +292,8 @@ final class World implements AutoCloseable {
 
     void start(int number) {
         MeterRegistry meters = new SimpleMeterRegistry();
-        UnaryOperator<NodeSpec> settings = spec -> settings(spec.meters(meters).seeds(seedsOf(number)), number);
+        UnaryOperator<NodeSpec> settings = spec -> settings(
+                (plan.seed() % 2 == 0 ? spec.strict() : spec).meters(meters).seeds(seedsOf(number)), number);
         String name = Step.nameOf(number);
         GossipNode node = number == 1 || latest.containsKey(number)
                 ? cluster.restart(name, settings)

@@ -4,8 +4,10 @@ import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.TopicList;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Writes and reads a {@link TopicList}. */
 final class TopicListFormat {
@@ -25,6 +27,7 @@ final class TopicListFormat {
     private static final int BYTES = 5 << Tags.SHIFT | Tags.VARINT;
     private static final int WRITABLE = 6 << Tags.SHIFT | Tags.VARINT;
     private static final int TTL = 7 << Tags.SHIFT | Tags.VARINT;
+    private static final int NOT_READY = 8 << Tags.SHIFT | Tags.VARINT;
 
     private static final int MAX_MODE_BYTES = 3 * TopicList.MAX_MODE_CHARS;
 
@@ -39,7 +42,9 @@ final class TopicListFormat {
     private TopicListFormat() {}
 
     static void write(TopicList list, FieldWriter out) {
-        list.topics().forEach(topic -> out.nested(TOPICS, topic, TopicListFormat::writeTopic));
+        list.topics()
+                .forEach(topic ->
+                        out.nested(TOPICS, topic, (info, fields) -> writeTopic(info, list.notReady(), fields)));
         List<TopicList.Failure> failed = list.failed();
         if (failed != null) {
             failed.forEach(failure -> out.nested(FAILURES, failure, TopicListFormat::writeFailure));
@@ -51,29 +56,31 @@ final class TopicListFormat {
         out.nested(MEMBER, failure.member(), MemberStateFormat::write).number(AGE, failure.ageMillis());
     }
 
-    private static void writeTopic(TopicInfo topic, FieldWriter out) {
+    private static void writeTopic(TopicInfo topic, Set<String> notReady, FieldWriter out) {
         out.text(NAME, topic.name())
                 .number(KIND, KINDS.indexOf(topic.kind()))
                 .text(MODE, topic.mode())
                 .number(KEYS, topic.keys())
                 .number(BYTES, topic.bytes())
                 .flag(WRITABLE, topic.isWritable())
-                .number(TTL, topic.ttlMillis());
+                .number(TTL, topic.ttlMillis())
+                .flag(NOT_READY, notReady.contains(topic.name()));
     }
 
     static TopicList read(FieldReader in) {
         List<TopicInfo> topics = new ArrayList<>();
         List<TopicList.Failure> failed = new ArrayList<>();
+        Set<String> notReady = new HashSet<>();
         boolean hasFailures = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
-                case TOPICS -> in.nested(TopicListFormat::readTopic).ifPresent(topics::add);
+                case TOPICS -> in.nested(fields -> readTopic(fields, notReady)).ifPresent(topics::add);
                 case FAILURES -> failed.add(in.nested(TopicListFormat::readFailure));
                 case HAS_FAILURES -> hasFailures = in.flag();
                 default -> in.skip(tag);
             }
         }
-        return new TopicList(topics, hasFailures ? failed : null);
+        return new TopicList(topics, hasFailures ? failed : null, notReady);
     }
 
     private static TopicList.Failure readFailure(FieldReader in) {
@@ -90,7 +97,7 @@ final class TopicListFormat {
     }
 
     /** Returns empty for a topic without a name, or of a kind that a later version has added. */
-    private static Optional<TopicInfo> readTopic(FieldReader in) {
+    private static Optional<TopicInfo> readTopic(FieldReader in, Set<String> notReady) {
         String name = "";
         int kind = 0;
         String mode = "";
@@ -98,6 +105,7 @@ final class TopicListFormat {
         long bytes = 0;
         boolean isWritable = false;
         long ttlMillis = 0;
+        boolean isReady = true;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case NAME -> name = in.topic();
@@ -106,12 +114,17 @@ final class TopicListFormat {
                 case KEYS -> keys = in.number("keys of a topic");
                 case BYTES -> bytes = in.number("bytes of a topic");
                 case WRITABLE -> isWritable = in.flag();
+                case NOT_READY -> isReady = !in.flag();
                 case TTL -> ttlMillis = in.number("lifetime of a topic");
                 default -> in.skip(tag);
             }
         }
-        return !name.isEmpty() && kind < KINDS.size()
-                ? Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis))
-                : Optional.empty();
+        if (name.isEmpty() || kind >= KINDS.size()) {
+            return Optional.empty();
+        }
+        if (!isReady) {
+            notReady.add(name);
+        }
+        return Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis));
     }
 }

@@ -11,10 +11,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -84,6 +88,21 @@ public final class GossipDiscoveryAutoConfiguration {
             return environment.getProperty("server.ssl.enabled", Boolean.class, true)
                     && Stream.of("bundle", "key-store", "certificate")
                             .anyMatch(from -> environment.containsProperty("server.ssl." + from));
+        }
+
+        /**
+         * Only a {@code SpringApplication} announces its readiness, so another context accepts traffic from its start.
+         */
+        @Bean
+        @ConditionalOnProperty(name = "fluxgossip.discovery-follows-readiness", matchIfMissing = true)
+        ApplicationListener<AvailabilityChangeEvent<?>> gossipOfferReadiness(
+                Services services, ObjectProvider<ApplicationArguments> arguments) {
+            services.setAcceptsTraffic(arguments.stream().findAny().isEmpty());
+            return change -> {
+                if (change.getState() instanceof ReadinessState state) {
+                    services.setAcceptsTraffic(state == ReadinessState.ACCEPTING_TRAFFIC);
+                }
+            };
         }
 
         /** Before anything else of the application ends. */

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import reactor.core.Disposable;
@@ -38,6 +40,10 @@ final class Services {
     private final Topic<String, Offer> offers;
 
     private final Disposable.Swap offering = Disposables.swap();
+
+    // Guarded by this object
+    private @Nullable Offer own;
+    private boolean acceptsTraffic = true;
 
     /** A service at an address, offered by a node. */
     record Offer(String service, String node, String host, int port, boolean secure, Map<String, String> metadata) {
@@ -74,20 +80,46 @@ final class Services {
         return byService(offers.snapshot());
     }
 
-    /** Publishes this node as an instance of a service, as soon as the node is ready. */
-    void offer(String service, String host, int port, boolean secure, Map<String, String> metadata) {
-        Offer offer = new Offer(service, node.id().name(), host, port, secure, metadata);
-        offering.update(node.ready()
-                .then(offers.put(offer.node(), offer, Put.owned()))
+    /** Publishes this node as an instance of a service, as soon as the node is ready and accepts traffic. */
+    synchronized void offer(String service, String host, int port, boolean secure, Map<String, String> metadata) {
+        own = new Offer(service, node.id().name(), host, port, secure, metadata);
+        publishWhenReady();
+    }
+
+    synchronized void setAcceptsTraffic(boolean accepts) {
+        acceptsTraffic = accepts;
+        if (own != null) {
+            publishWhenReady();
+        }
+    }
+
+    private synchronized void publishWhenReady() {
+        offering.update((acceptsTraffic ? node.ready() : Mono.<Void>empty())
+                .then(Mono.fromRunnable(this::write))
                 .onErrorComplete()
                 .subscribe());
+    }
+
+    /** Writes again if the state has changed meanwhile, since the writes of two threads may overtake each other. */
+    private void write() {
+        Optional<Offer> wanted = wanted();
+        wanted.map(offer -> offers.put(offer.node(), offer, Put.owned()))
+                .orElseGet(() -> offers.remove(node.id().name()))
+                .onErrorComplete()
+                .filter(written -> !wanted.equals(wanted()))
+                .subscribe(outdated -> publishWhenReady());
+    }
+
+    private synchronized Optional<Offer> wanted() {
+        return Optional.ofNullable(acceptsTraffic ? own : null);
     }
 
     /**
      * Removes the offer of this node. Completes 250 ms after all members have received the removal, or have had one
      * second to receive it.
      */
-    Mono<Void> withdraw() {
+    synchronized Mono<Void> withdraw() {
+        own = null;
         offering.update(Disposables.disposed()); // a context that starts again offers again
 
         return offers.remove(node.id().name())

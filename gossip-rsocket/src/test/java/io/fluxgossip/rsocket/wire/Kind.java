@@ -29,6 +29,7 @@ import io.fluxgossip.rsocket.wire.Frame.Tell;
 import io.fluxgossip.rsocket.wire.Frame.Welcome;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /** Every kind of frame that can be written, with the number of its field in the envelope. */
 enum Kind {
@@ -75,7 +76,7 @@ enum Kind {
                         any.clock(),
                         any.flag()
                                 ? null
-                                : new TopicList(
+                                : withSomeNotReady(new TopicList(
                                         any.list(() -> new TopicInfo(
                                                 any.topic(),
                                                 List.of(TopicInfo.Kind.values()).get(any.index() % 5),
@@ -87,7 +88,7 @@ enum Kind {
                                         any.flag()
                                                 ? null
                                                 : any.list(
-                                                        () -> new TopicList.Failure(any.memberState(), any.number()))),
+                                                        () -> new TopicList.Failure(any.memberState(), any.number())))),
                         any.list(any::topic)));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
@@ -126,5 +127,15 @@ enum Kind {
             case WELCOME -> new Welcome(any.hello(), any.flag() ? any.hash() : Bytes.EMPTY);
             case REFUSAL -> new Refusal(any.text(0, 1200));
         };
+    }
+
+    private static TopicList withSomeNotReady(TopicList list) {
+        return new TopicList(
+                list.topics(),
+                list.failed(),
+                list.topics().stream()
+                        .filter(topic -> topic.keys() % 2 == 0)
+                        .map(TopicInfo::name)
+                        .collect(Collectors.toSet()));
     }
 }

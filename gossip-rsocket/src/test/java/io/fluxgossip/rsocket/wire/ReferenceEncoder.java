@@ -39,6 +39,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,10 @@ final class ReferenceEncoder {
                                 .setKeys(topic.keys())
                                 .setBytes(topic.bytes())
                                 .setWritable(topic.isWritable())
-                                .setTtlMillis(topic.ttlMillis())));
+                                .setTtlMillis(topic.ttlMillis())
+                                .setNotReady(Objects.requireNonNull(answer.topics())
+                                        .notReady()
+                                        .contains(topic.name()))));
                 if (answer.topics().failed() != null) {
                     list.setHasFailures(true);
                     answer.topics()

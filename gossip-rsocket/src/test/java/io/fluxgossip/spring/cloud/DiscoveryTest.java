@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,8 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -67,6 +72,13 @@ public class DiscoveryTest {
     /** A web server with its own event loops, since they are closed with the application. */
     @Configuration(proxyBeanMethods = false)
     static class Shop {
+        final Set<String> servicesDuringRunner = new HashSet<>();
+
+        @Bean
+        ApplicationRunner warmUp(ObjectProvider<Services> services) {
+            return arguments -> services.ifAvailable(
+                    all -> servicesDuringRunner.addAll(all.current().keySet()));
+        }
 
         @Bean
         RouterFunction<ServerResponse> routes() {
@@ -297,5 +309,39 @@ public class DiscoveryTest {
         running.add(shop);
         await("it is offered", () -> found(shop, "shop").size() == 1);
         assertThat(found(shop, "shop").get(0).isSecure()).isFalse();
+    }
+
+    private static void awaitOffers(ConfigurableApplicationContext context, int count) {
+        assertThat(context.getBean(GossipNode.class)
+                        .topic(Services.OFFERS)
+                        .view()
+                        .states()
+                        .any(offers -> offers.size() == count)
+                        .block(Applications.LIMIT))
+                .isTrue();
+    }
+
+    @Test
+    void instanceIsOfferedOnlyWhileItAcceptsTraffic() {
+        ConfigurableApplicationContext context = start("orders", "orders-1");
+        awaitOffers(context, 1);
+        assertThat(context.getBean(Shop.class).servicesDuringRunner).isEmpty();
+
+        AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+        awaitOffers(context, 0);
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+        awaitOffers(context, 1);
+    }
+
+    @Test
+    void propertyKeepsAnInstanceOfferedThatRefusesTraffic() {
+        ConfigurableApplicationContext context =
+                start("orders", "orders-1", "fluxgossip.discovery-follows-readiness=false");
+        awaitOffers(context, 1);
+
+        AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+        context.getBean(GossipNode.class).fingerprints().block(Applications.LIMIT);
+
+        assertThat(context.getBean(Services.class).current()).containsOnlyKeys("orders");
     }
 }

@@ -1,4 +1,4 @@
-package io.fluxgossip.node;
+package io.fluxgossip.node.check;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
@@ -19,16 +19,19 @@ import io.fluxgossip.protocol.message.TopicList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Asks all members for their topics; see {@link GossipNode#topicsOfMembers}. */
-final class TopicSurvey {
+public final class TopicSurvey {
 
     private static final int CONCURRENT_MEMBERS = 16;
     private static final int MAX_TOPICS = 100_000;
@@ -45,7 +48,7 @@ final class TopicSurvey {
     private final Members members;
     private final Joining joining;
 
-    TopicSurvey(Loop loop, Connections connections, Members members, Joining joining) {
+    public TopicSurvey(Loop loop, Connections connections, Members members, Joining joining) {
         this.loop = loop;
         this.connections = connections;
         this.members = members;
@@ -53,28 +56,38 @@ final class TopicSurvey {
     }
 
     /** Waits until all members are known, or for a short time after joining if some cannot be reached. */
-    Flux<MemberTopics> run() {
+    public Flux<MemberTopics> run() {
         return joining.whenJoined()
                 .then(joining.whenAllMembersKnown().timeout(ANSWER_TIMEOUT, Mono.empty(), loop.timers()))
                 .thenMany(Flux.defer(() -> Flux.fromIterable(members.present())))
                 .flatMapSequential(this::ask, CONCURRENT_MEMBERS)
+                .map(Answer::report)
                 .publishOn(loop.delivery());
     }
 
-    private Mono<MemberTopics> ask(Member member) {
+    /** @param notReady see {@link TopicList#notReady} */
+    record Answer(MemberTopics report, Set<String> notReady) {}
+
+    Mono<Answer> ask(Member member) {
         List<TopicInfo> topics = new ArrayList<>();
+        Set<String> notReady = new HashSet<>();
+        Consumer<TopicList> collect = list -> {
+            topics.addAll(list.topics());
+            notReady.addAll(list.notReady());
+        };
         return listAfter(member, "")
-                .doOnNext(list -> topics.addAll(list.topics()))
+                .doOnNext(collect)
                 .expand(list -> list.topics().isEmpty() || topics.size() >= MAX_TOPICS
                         ? Mono.empty()
                         : listAfter(member, topics.get(topics.size() - 1).name())
-                                .doOnNext(next -> topics.addAll(next.topics())))
+                                .doOnNext(collect))
                 .last()
                 .map(last -> new MemberTopics(member, Status.REPORTED, topics, failedOf(last)))
                 .onErrorResume(failure -> Mono.just(new MemberTopics(
                         member,
                         failure instanceof UnsupportedOperationException ? Status.EARLIER_VERSION : Status.NO_ANSWER,
-                        List.of())));
+                        List.of())))
+                .map(report -> new Answer(report, notReady));
     }
 
     private static @Nullable Map<Member, Duration> failedOf(TopicList list) {

@@ -1,0 +1,220 @@
+package io.fluxgossip.node.check;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.node.check.ServingHolders.Holder;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.topic.LocalTopic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
+
+/**
+ * Checks whether this node can read one topic: when its entries have arrived, after a reader or the replica has found
+ * a wrong entry, and again until the fault has ended. A fault is logged, and is a reason of health.
+ *
+ * <pre>
+ * ARRIVING ──► ON_TRIAL ──► ADMITTED
+ *     └─────────────────────────▲   unless the node is strict and the topic has other holders
+ * </pre>
+ *
+ * <p>All state belongs to the loop. Only the sample is decoded on another thread.
+ */
+final class TopicCheck {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    /** Time between two checks while the topic is held back, and from a wrong entry until its first report. */
+    private static final long SHORT_PAUSE_MILLIS = 2_000;
+
+    /** Time between two checks while a fault is only reported. */
+    private static final long LONG_PAUSE_MILLIS = 10_000;
+
+    /** Time after which a codec that blocks no longer delays readiness. */
+    private static final Duration DECODING_LIMIT = Duration.ofSeconds(10);
+
+    /** Time for which members are asked about the kind of a topic whose entries show no fault. */
+    private static final Duration ASKING_LIMIT = Duration.ofSeconds(2);
+
+    private static final String REMEDY = ". Roll this version back, correct or delete the values on another member,"
+            + " or start without strict (fluxgossip.strict)";
+
+    private enum Phase {
+        ARRIVING,
+        ON_TRIAL,
+        ADMITTED,
+        CLOSED
+    }
+
+    /** @param fault empty if there is none */
+    private record Verdict(String fault, boolean isUnreadable, boolean holdsBack) {}
+
+    private final TopicChecks node;
+    private final Loop loop;
+    private final LocalTopic<?, ?> topic;
+    private final OneTimeSignal admitted = new OneTimeSignal();
+
+    /** Whether a check is running or will run, so that no other one has to be requested. */
+    private final AtomicBoolean isCheckPending = new AtomicBoolean(true);
+
+    private Phase phase = Phase.ARRIVING;
+    private boolean isReported;
+    private boolean isUnreadable;
+
+    TopicCheck(TopicChecks node, LocalTopic<?, ?> topic) {
+        this.node = node;
+        this.loop = node.loop;
+        this.topic = topic;
+    }
+
+    /** Runs the first check, and completes within the loop when the topic may become ready. */
+    Mono<Void> admission() {
+        return Mono.defer(() -> {
+            assert loop.isWithin();
+            topic.codec().setFailureListener(this::request);
+            topic.foreignEntries().setListener(this::request);
+            boolean isOnTrial =
+                    node.mayHoldBack() && !node.core.holders(topic.name()).isEmpty();
+            phase = isOnTrial ? Phase.ON_TRIAL : Phase.ADMITTED;
+            check();
+            return isOnTrial ? admitted.asMono() : Mono.empty();
+        });
+    }
+
+    private void request() {
+        if (!isCheckPending.getAndSet(true)) {
+            checkIn(SHORT_PAUSE_MILLIS);
+        }
+    }
+
+    private void checkIn(long millis) {
+        loop.schedule(() -> loop.submit(this::check), millis);
+    }
+
+    private void check() {
+        if (phase != Phase.CLOSED) {
+            List<NodeId> holders = phase == Phase.ON_TRIAL ? node.core.holders(topic.name()) : List.of();
+            sample().flatMap(sample -> servingAmong(holders, sample).map(serving -> judge(sample, serving)))
+                    .onErrorReturn(new Verdict("", false, false))
+                    .subscribe(verdict -> loop.submit(() -> apply(verdict)));
+        }
+    }
+
+    /** Fails if the codecs take too long, or the node is closed. */
+    private Mono<Sample> sample() {
+        if (topic.size() == 0) {
+            return Mono.just(Sample.EMPTY);
+        }
+        Mono<Sample> sample = Mono.fromCallable(() -> Sample.of(topic.store(), topic.codec(), loop.id()))
+                .subscribeOn(node.decoding);
+        return phase == Phase.ON_TRIAL ? sample.timeout(DECODING_LIMIT, loop.timers()) : sample;
+    }
+
+    /** Asks until a member is found that serves with the same kind of topic. */
+    private Mono<List<Holder>> servingAmong(List<NodeId> holders, Sample sample) {
+        if (holders.isEmpty()) {
+            return Mono.just(List.of());
+        }
+        Flux<Holder> serving = node.holders.among(holders, topic.name());
+        if (cannotRead(sample)) {
+            return serving.takeUntil(holder -> holder.kind() == topic.kind() || holder.kind() == null)
+                    .collectList();
+        }
+        return serving.takeUntil(holder -> holder.kind() == topic.kind())
+                .take(ASKING_LIMIT, loop.timers())
+                .collectList();
+    }
+
+    /** Unreadable events are no reason: they may be meant for other members, and no state is lost with them. */
+    private boolean hasUnreadableState(Sample sample) {
+        return sample.isMostlyUnreadable() && topic.kind() != TopicInfo.Kind.EVENTS;
+    }
+
+    private boolean cannotRead(Sample sample) {
+        return hasUnreadableState(sample)
+                || (sample.size() == 0 && topic.foreignEntries().writer().isPresent());
+    }
+
+    private Verdict judge(Sample sample, List<Holder> serving) {
+        boolean isKindConfirmed = serving.stream().anyMatch(holder -> holder.kind() == topic.kind());
+        Optional<String> otherKind = serving.stream()
+                .filter(holder -> !isKindConfirmed && holder.kind() != null)
+                .findFirst()
+                .map(holder -> holder.name() + " has opened it as another kind, " + holder.kind() + " instead of "
+                        + topic.kind());
+        String fault = Stream.of(otherKind, topic.foreignEntries().writer().map(this::describeForeign), sample.fault())
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining("; "));
+        boolean isWrong = isKindConfirmed ? hasUnreadableState(sample) : otherKind.isPresent() || cannotRead(sample);
+        return new Verdict(fault, hasUnreadableState(sample), isWrong && !serving.isEmpty());
+    }
+
+    private String describeForeign(String writer) {
+        int held = topic.foreignEntries().heldCount();
+        return (held == 0 ? "" : held + " of " + topic.replica().size() + " ") + "entries are left out, since " + writer
+                + " wrote them for another kind of topic than " + topic.kind();
+    }
+
+    private void apply(Verdict verdict) {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        isUnreadable = verdict.isUnreadable;
+        if (phase == Phase.ON_TRIAL && verdict.holdsBack && node.mayHoldBack()) {
+            String reason = "topic '" + topic.name() + "' is held back: " + verdict.fault + REMEDY;
+            topic.inlet().holdBack(reason);
+            report(reason);
+            checkIn(SHORT_PAUSE_MILLIS);
+            return;
+        }
+        if (verdict.fault.isEmpty()) {
+            report(null);
+            isCheckPending.set(false);
+            topic.foreignEntries().writer().ifPresent(foundMeanwhile -> request());
+        } else {
+            report("in topic '" + topic.name() + "', " + verdict.fault);
+            checkIn(LONG_PAUSE_MILLIS);
+        }
+        if (phase == Phase.ON_TRIAL) {
+            phase = Phase.ADMITTED;
+            topic.inlet().holdBack(null);
+            topic.requestCleanup();
+            admitted.complete();
+        }
+    }
+
+    /** Logs a fault once, and keeps its reason of health up to date. */
+    private void report(@Nullable String reason) {
+        if (reason != null && !isReported) {
+            LOG.warn("{}: {}", loop.id().name(), reason);
+        }
+        if (reason != null || isReported) {
+            node.health.setRemark("entries of " + topic.name(), reason);
+            loop.requestStatusCheck();
+        }
+        isReported = reason != null;
+    }
+
+    boolean isHeldBack() {
+        return topic.inlet().isHeldBack();
+    }
+
+    boolean isUnreadable() {
+        return isUnreadable;
+    }
+
+    void close() {
+        phase = Phase.CLOSED;
+        report(null);
+    }
+}

@@ -1,0 +1,101 @@
+package io.fluxgossip.node.check;
+
+import io.fluxgossip.node.health.HealthMonitor;
+import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.protocol.GossipCore;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Runs a {@link TopicCheck} for each open topic of a node, and knows whether the node may still be held back. That ends
+ * for good with its first readiness, since all instances of a service may open a further topic at the same moment.
+ */
+public final class TopicChecks {
+
+    /** A node that does not call {@code ready()} counts as ready when all its topics have been ready for this long. */
+    private static final long READY_AFTER_MILLIS = 60_000;
+
+    final Loop loop;
+    final GossipCore core;
+    final HealthMonitor health;
+    final ServingHolders holders;
+
+    /** Runs the application's codecs, which may block. */
+    final Scheduler decoding;
+
+    private final Map<String, TopicCheck> checks = new HashMap<>();
+
+    /** The open topics of a strict node that are not ready yet. */
+    private final Set<String> unready = new HashSet<>();
+
+    private long allReadyMillis = Long.MAX_VALUE;
+    private volatile boolean mayHoldBack;
+
+    public TopicChecks(
+            Loop loop, GossipCore core, HealthMonitor health, Members members, TopicSurvey survey, boolean isStrict) {
+        this.loop = loop;
+        this.core = core;
+        this.health = health;
+        this.holders = new ServingHolders(loop, members, survey);
+        this.decoding = Schedulers.fromExecutor(loop.delivery().threadsForApplication("check"));
+        this.mayHoldBack = isStrict;
+    }
+
+    /** Returns the signal that a topic waits for after its entries have arrived; see {@link TopicCheck#admission}. */
+    public Mono<Void> onOpened(LocalTopic<?, ?> topic) {
+        assert loop.isWithin();
+        if (unready.isEmpty() && loop.now() - allReadyMillis >= READY_AFTER_MILLIS) {
+            onNodeReady();
+        }
+        if (mayHoldBack) {
+            unready.add(topic.name());
+        }
+        TopicCheck check = new TopicCheck(this, topic);
+        checks.put(topic.name(), check);
+        return check.admission().doOnSuccess(admitted -> onSettled(topic.name()));
+    }
+
+    private void onSettled(String topic) {
+        if (unready.remove(topic) && unready.isEmpty()) {
+            allReadyMillis = loop.now();
+        }
+    }
+
+    public void onClosed(String topic) {
+        assert loop.isWithin();
+        onSettled(topic);
+        Optional.ofNullable(checks.remove(topic)).ifPresent(TopicCheck::close);
+    }
+
+    /** Called from any thread when {@code ready()} of the node completes. */
+    public void onNodeReady() {
+        mayHoldBack = false;
+    }
+
+    boolean mayHoldBack() {
+        return mayHoldBack;
+    }
+
+    /** Whether any topic keeps this node from serving. Two such nodes must not hold each other back. */
+    public boolean isNodeHeldBack() {
+        assert loop.isWithin();
+        return checks.values().stream().anyMatch(TopicCheck::isHeldBack);
+    }
+
+    /**
+     * Whether this node cannot read a topic itself. It then keeps nothing safe, and is no reason to hold another back.
+     */
+    public boolean isUnreadable(String topic) {
+        assert loop.isWithin();
+        TopicCheck check = checks.get(topic);
+        return check != null && check.isUnreadable();
+    }
+}
