@@ -7,6 +7,7 @@ spring:
       mapping-path: /rsocket
 fluxgossip:
   caches: true
+  strict: true
 management:
   endpoints:
     web:

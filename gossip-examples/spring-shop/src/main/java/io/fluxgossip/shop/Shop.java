@@ -57,7 +57,8 @@ class Shop {
                 flags.view().states(),
                 visitorsByInstance,
                 (set, counts) -> new View(node.id().name(), new TreeMap<>(set), new TreeMap<>(counts)));
-        return Flux.merge(views, stay(UUID.randomUUID().toString())).onBackpressureLatest();
+        // The renewals end with the views. Merged with them, they would keep the response open during a shutdown.
+return views.takeUntilOther(stay(UUID.randomUUID().toString())).onBackpressureLatest();
     }
 
     private Flux<View> stay(String visitor) {

@@ -1,5 +1,6 @@
 package io.fluxgossip.shop;
 
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -23,8 +24,7 @@ class ShopController {
     }
 
     @GetMapping(path = "/shop", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
-    Flux<Shop.View> visit() {
-        return shop.visit();
+    Flux<ServerSentEvent<Shop.View>> visit() { return Heartbeat.around(shop.visit());
     }
 
     @PutMapping("/flags/{flag}")

@@ -28,7 +28,7 @@ final class ShopProcess implements AutoCloseable {
      *
      * @param seed null if no other instance is running
      */
-    ShopProcess(String name, Path folder, @Nullable ShopProcess seed) throws IOException {
+    ShopProcess(Class<?> main, String name, Path folder, @Nullable ShopProcess seed) throws IOException {
         int gossipPort = freePort();
         this.name = name;
         this.cable = new Cable(gossipPort);
@@ -39,7 +39,7 @@ final class ShopProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                ShopApplication.class.getName(),
+                main.getName(),
                 "--spring.config.additional-location=" + folder.resolve("production.yaml"),
                 "--shop.database=" + folder.resolve("database"),
                 "--server.address=127.0.0.1",

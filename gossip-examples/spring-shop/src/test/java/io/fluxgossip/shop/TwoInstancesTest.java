@@ -54,7 +54,7 @@ class TwoInstancesTest {
     }
 
     private ShopProcess start(@Nullable ShopProcess seed) throws IOException {
-        ShopProcess shop = new ShopProcess("shop-" + started.size(), folder, seed);
+        ShopProcess shop = new ShopProcess(ShopApplication.class, "shop-" + started.size(), folder, seed);
         started.add(shop);
         await(shop.name + " runs", () -> seed == null ? shop.readiness() != 0 : shop.readiness() == READY);
         return shop;
@@ -86,6 +86,17 @@ class TwoInstancesTest {
         ShopProcess last = crash(second, third);
         restart(third, last);
     }
+
+    @Test @Tag("long") @DisabledOnOs(OS.WINDOWS) void versionThatCannotReadTheStateFailsItsProbeAndLeavesTheStateWhole() throws IOException { Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
+ShopProcess first = start(null); ShopProcess second = start(first);
+for (int i = 0; i < 10; i++) { assertThat(second.put("/flags/flag" + i + "?everywhere", "true")).isTrue(); }
+
+ShopProcess wrong = new ShopProcess(WrongShop.class, "wrong", folder, first); started.add(wrong);
+await("the reason", () -> wrong.readiness() != 0 && wrong.get("/actuator/gossip").contains("is held back"));
+assertThat(wrong.put("/flags/flag0", "false")).isFalse(); assertThat(wrong.readiness()).isEqualTo(NOT_READY); wrong.terminate();
+
+assertThat(List.of(first, second)).allSatisfy(old -> { assertThat(old.readiness()).isEqualTo(READY); assertThat(old.view().split(":true", -1)).hasSize(11); assertThat(old.get("/catalog")).contains("Green tea"); }); }
+
 
     /** Returns the instance that replaces the old one. */
     private ShopProcess deploy(ShopProcess old, ShopProcess other) throws IOException {

@@ -25,6 +25,7 @@ import reactor.core.publisher.Flux;
         description =
                 "Connects to addresses and prints which node answers, or what is wrong. Does not join the cluster."
                         + " The exit status is 1 if anything is wrong.",
+        footer = ObserverCommand.VARIABLES,
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class)
 final class DoctorCommand implements Callable<Integer> {
@@ -32,7 +33,9 @@ final class DoctorCommand implements Callable<Integer> {
     private static final String NAME = "doctor";
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
+            split = ",",
+            defaultValue = "${env:GOSSIP_SEEDS}",
             paramLabel = "host:port",
             converter = Addresses.class,
             description = "Address of a node.")
@@ -40,7 +43,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Option(
             names = "--cluster",
-            defaultValue = "gossip",
+            defaultValue = "${env:GOSSIP_CLUSTER:-gossip}",
             description = "Name of the cluster (default: ${DEFAULT-VALUE}).")
     private String cluster = "";
 
@@ -86,6 +89,10 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private RSocketGossip visitor() {
+        if (addresses.isEmpty()) {
+            throw new IllegalArgumentException("host:port or GOSSIP_SEEDS must name a node");
+        }
+        security.completeFrom(System.getenv());
         String asked = name.or(security::certifiedName)
                 .map(one -> one.startsWith("*") ? NAME + one.substring(1) : one)
                 .orElse(NAME);

@@ -8,6 +8,7 @@ import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.mvstore.JournalDump.Value;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +16,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -34,6 +36,8 @@ final class DumpLines {
 
     private static final String EXPIRES = "expires";
     private static final String OWNED = "owned";
+    private static final Set<String> FIELDS =
+            Set.of("topic", "key", "keyBase64", "value", "valueBase64", "by", "at", "bytes", TTL, EXPIRES, OWNED);
 
     /**
      * A line to import.
@@ -94,32 +98,36 @@ final class DumpLines {
      * @throws BadArgumentException naming the first line that is wrong, and why
      */
     static List<Value> read(Utf8Lines in) throws IOException {
-        return read(in, "--dump", DumpLines::value);
-    }
-
-    /** Reads the lines of {@code get --json} or of a dump. Those of other topics become empty elements. */
-    static List<Optional<Imported>> readFor(String topic, Utf8Lines in) throws IOException {
-        return read(
-                in,
-                "get --json or store --dump",
-                line -> line.has("topic") && !text(line, "topic").equals(topic)
-                        ? Optional.empty()
-                        : Optional.of(imported(line)));
-    }
-
-    private static <T> List<T> read(Utf8Lines in, String writer, Function<JsonNode, T> parser) throws IOException {
-        List<T> values = new ArrayList<>();
+        List<Value> values = new ArrayList<>();
         for (String json = in.next(); json != null; json = in.next()) {
             if (!json.isBlank()) {
                 try {
-                    values.add(parser.apply(JSON.readTree(json)));
+                    values.add(value(JSON.readTree(json)));
                 } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
                     throw new BadArgumentException(
-                            "line " + in.number() + " is none that " + writer + " has written: " + wrong.getMessage());
+                            "line " + in.number() + " is none that --dump has written: " + wrong.getMessage());
                 }
             }
         }
         return values;
+    }
+
+    /**
+     * Reads the lines of {@code get --json} or of a dump. Those of other topics become empty elements, and a field that
+     * is null counts as absent.
+     *
+     * @param onUnknownField receives the names of the fields that neither command writes
+     */
+    static List<Optional<Imported>> readFor(String topic, InputStream in, Consumer<String> onUnknownField)
+            throws IOException {
+        return JsonObjects.read(in, "get --json or store --dump", line -> {
+            line.removeNulls();
+            if (line.has("topic") && !text(line, "topic").equals(topic)) {
+                return Optional.empty();
+            }
+            line.propertyNames().stream().filter(name -> !FIELDS.contains(name)).forEach(onUnknownField);
+            return Optional.of(imported(line));
+        });
     }
 
     private static Imported imported(JsonNode line) {

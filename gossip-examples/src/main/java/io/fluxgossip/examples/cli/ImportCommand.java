@@ -3,7 +3,6 @@ package io.fluxgossip.examples.cli;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.examples.cli.DumpLines.Imported;
-import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Names;
 import java.time.Duration;
@@ -12,6 +11,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Flux;
@@ -30,15 +31,17 @@ final class ImportCommand extends TopicCommand {
     @Parameters(
             index = "1",
             paramLabel = "FILE",
-            description = "File with one JSON line for each value; - is standard input.")
+            description = "File with a JSON object for each value, or an array of them; - is standard input.")
     private String file = "";
 
     private List<Imported> lines = List.of();
+    private final Set<String> unknownFields = new TreeSet<>();
 
     @Override
     void checkArguments() {
         super.checkArguments();
-        List<Optional<Imported>> all = new InputFile(file).read(in -> DumpLines.readFor(topic(), new Utf8Lines(in)));
+        List<Optional<Imported>> all =
+                new InputFile(file).read(in -> DumpLines.readFor(topic(), in, unknownFields::add));
         lines = all.stream().flatMap(Optional::stream).toList();
         if (lines.isEmpty() && !all.isEmpty()) {
             throw new IllegalArgumentException(file + " has only lines of other topics than '" + topic() + "'");
@@ -48,6 +51,11 @@ final class ImportCommand extends TopicCommand {
     @Override
     int run(ObservedCluster observed, Output out) {
         Topic<Bytes, Bytes> topic = observed.writable(topic());
+        if (!unknownFields.isEmpty()) {
+            observed.warn("ignoring unknown fields "
+                    + unknownFields.stream().limit(10).map(Names::onOneLine).toList()
+                    + "; a lifetime is ttlMillis or expires");
+        }
         Instant now = Instant.now();
         List<Imported> current = lines.stream()
                 .filter(line -> !line.isOwned()

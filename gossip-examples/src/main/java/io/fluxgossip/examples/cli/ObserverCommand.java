@@ -22,16 +22,16 @@ import picocli.CommandLine.Spec;
 import reactor.core.publisher.Mono;
 
 /** A command that joins a running cluster as an observer, does its work, and leaves. */
-@Command(
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        footer = "%nThe environment variables GOSSIP_SEEDS, GOSSIP_CLUSTER, GOSSIP_SECRET_FILE, GOSSIP_TLS_CERT,"
-                + " GOSSIP_TLS_KEY and GOSSIP_TLS_CA apply if the option is not given.")
+@Command(mixinStandardHelpOptions = true, versionProvider = Main.Version.class, footer = ObserverCommand.VARIABLES)
 abstract class ObserverCommand implements Callable<Integer> {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(5);
     private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
+
+    static final String VARIABLES =
+            "%nThe environment variables GOSSIP_SEEDS, GOSSIP_CLUSTER, GOSSIP_SECRET_FILE, GOSSIP_TLS_CERT,"
+                    + " GOSSIP_TLS_KEY and GOSSIP_TLS_CA apply if the option is not given.";
 
     @Option(
             names = "--seed",

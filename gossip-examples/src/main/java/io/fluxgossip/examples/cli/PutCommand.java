@@ -67,6 +67,7 @@ final class PutCommand extends TopicCommand {
         if (ttl.isEmpty()) {
             observed.warnOfLifetime(topic(), "this value never ends without --ttl");
         }
+        ValueWarnings.of(topic.get(Bytes.utf8(key)), value).forEach(observed::warn);
         out.line(observed.confirm(topic, topic.put(Bytes.utf8(key), value, how())), "result");
         return 0;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.rsocket.secret.Keyring;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -270,5 +272,31 @@ class DoctorTest {
             assertThat(examine(address, options.subList(6, 8))).isEqualTo(1);
             assertThat(node.lines()).hasSize(1);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void variablesOfTheOtherCommandsApply() throws IOException, InterruptedException {
+        String key = "a key of sixteen bytes";
+        nodes.add(RSocketGossip.cluster("shop").secret(Keyring.of(key)).startNow(Duration.ofSeconds(20)));
+        ProcessBuilder doctor = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "doctor");
+        doctor.environment()
+                .putAll(Map.of(
+                        "GOSSIP_SEEDS",
+                        nodes.get(0).address().toString(),
+                        "GOSSIP_CLUSTER",
+                        "shop",
+                        "GOSSIP_SECRET_FILE",
+                        key(key).get(1)));
+
+        Process process = doctor.redirectErrorStream(true).start();
+
+        assertThat(process.inputReader().lines()).anyMatch(line -> line.contains("  ok  "));
+        assertThat(process.waitFor()).isZero();
     }
 }

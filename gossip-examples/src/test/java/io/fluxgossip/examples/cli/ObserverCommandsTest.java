@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 
 /** The commands that look at a running cluster, against two members on real sockets. */
@@ -343,5 +345,45 @@ class ObserverCommandsTest {
         nodes.get(0).close();
         assertFails(run("members"), 1, "Connection refused");
         assertFails(execute(new StringWriter(), "members"), 2, "--seed or GOSSIP_SEEDS");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"a\":1}|{\"a\":2,}|Unexpected character",
+                "on|off\\n|line end",
+                "on|off\\r\\n|line end",
+                "on|'\uFEFFoff'|byte order mark",
+                "{}|[1]\\n|''",
+                "on|two\\nlines\\n|''"
+            })
+    void putWarnsOfASuspiciousValueAndWritesItUnchanged(
+            String before, String text, String warning, @TempDir Path folder) throws IOException {
+        run("put flags k " + before);
+        Path file = Files.writeString(folder.resolve("value"), text.translateEscapes());
+
+        Result result = run("put flags k --value-file " + file);
+
+        assertThat(result.status()).isZero();
+        assertThat(result.err()).contains(warning).hasLineCount(warning.isEmpty() ? 0 : 1);
+        assertThat(flags().get("k")).isEqualTo(Files.readAllBytes(file));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"UTF-8|%s %s", "UTF-8|[%s, %s]", "UTF-16|%s %s", "x-UTF-16LE-BOM|[%s,%s]", "UTF-16LE|%s%s"})
+    void importReadsWhatOtherToolsWriteAndWarnsOfUnknownFields(String charset, String layout, @TempDir Path folder)
+            throws IOException {
+        String text = layout.formatted(
+                "{\r\n  \"key\": \"a\",\r\n  \"value\": \"é\",\r\n  \"expires\": null\r\n}",
+                "{\"key\":\"b\",\"value\":\"2\",\"ttl\":5}");
+
+        Result result = run("import flags " + Files.write(folder.resolve("values"), text.getBytes(charset)));
+
+        assertThat(result.out()).contains("2 values are imported");
+        assertThat(result.err()).contains("unknown fields [ttl]");
+        assertThat(flags().get("a")).isEqualTo("é".getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,0 +1,60 @@
+package io.fluxgossip.examples.cli;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Names;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Finds signs that the members will not be able to read a value that a command writes. */
+final class ValueWarnings {
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final Pattern ONE_LINE = Pattern.compile("[^\\r\\n]*+[\\r\\n]*+");
+
+    private ValueWarnings() {}
+
+    /** @param previous null if the key has no value */
+    static List<String> of(@Nullable Bytes previous, Bytes value) {
+        List<String> warnings = new ArrayList<>();
+        String text = value.toUtf8();
+        if (previous != null && whyNotJson(previous).isEmpty()) {
+            whyNotJson(value)
+                    .ifPresent(cause -> warnings.add(
+                            "the previous value is JSON and the new one is not, so members may skip it: " + cause));
+        }
+        boolean isOneLine =
+                Bytes.utf8(text).equals(value) && ONE_LINE.matcher(text).matches();
+        if (JsonObjects.hasUtf16Mark(value.toArray())) {
+            warnings.add("the value begins with the byte order mark of UTF-16; save the file as UTF-8");
+        }
+        if (isOneLine && text.startsWith(BYTE_ORDER_MARK)) {
+            warnings.add("the value begins with a byte order mark, which is part of it; save the file without one");
+        }
+        boolean isDocument = (text.startsWith("{") || text.startsWith("["))
+                && whyNotJson(value).isEmpty();
+        if (isOneLine && !isDocument && (text.endsWith("\n") || text.endsWith("\r"))) {
+            warnings.add("the value ends with a line end, which is part of it; use printf instead of echo");
+        }
+        return warnings;
+    }
+
+    private static Optional<String> whyNotJson(Bytes value) {
+        try {
+            return JSON.readTree(value.toArray()).isMissingNode() ? Optional.of("it is empty") : Optional.empty();
+        } catch (JacksonException wrong) {
+            String line = wrong.getLocation() == null
+                    ? ""
+                    : " (line " + wrong.getLocation().getLineNr() + ")";
+            return Optional.of(Names.onOneLine(wrong.getOriginalMessage()) + line);
+        }
+    }
+}
