@@ -1,4 +1,4 @@
-# Three instances of the shop that find each other by the headless Service shop-gossip. docs/two-instances.md has the reasons.
+# Three instances of the shop that find each other by the headless Service shop-gossip. docs/guide/production.md has the reasons.
 #   mvn install -pl gossip-examples/spring-shop -am -Pquick
 #   mvn -pl gossip-examples/spring-shop -Pquick spring-boot:build-image -Dspring-boot.build-image.imageName=spring-shop:latest
 #   kubectl apply -f gossip-examples/kubernetes/shop.yaml

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the programs and the commands of docs/tutorial.md, types its inputs, and expects its outputs.
+ * Runs the programs and the commands of docs/guide/tutorial.md, types its inputs, and expects its outputs.
  */
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the page with sh")
@@ -66,7 +66,7 @@ class TutorialTest {
 
     @Test
     void eachStepPrintsWhatThePageShows() throws IOException, InterruptedException {
-        String page = Files.readString(Build.ROOT.resolve("docs/tutorial.md"));
+        String page = Files.readString(Build.ROOT.resolve("docs/guide/tutorial.md"));
         for (String program : found("```java\n(.*?)```", page)) {
             Files.writeString(
                     directory.resolve(found("public class (\\w+)", program).get(0) + ".java"), program);

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the packages, classes, methods and files named in docs/architecture.md and docs/extending.md exist. */
+/** Checks that the packages, classes, methods and files named in docs/internals/architecture.md and docs/internals/extending.md exist. */
 class ArchitecturePageTest {
 
     private static final Path ROOT = Path.of("..");
-    private static final Path PAGE = ROOT.resolve("docs/architecture.md");
-    private static final Path EXTENDING = ROOT.resolve("docs/extending.md");
+    private static final Path PAGE = ROOT.resolve("docs/internals/architecture.md");
+    private static final Path EXTENDING = ROOT.resolve("docs/internals/extending.md");
     private static final List<String> MODULES = List.of(
             "gossip-api",
             "simulator",

@@ -19,10 +19,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/meters.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it. */
+/** The table in docs/reference/meters.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it. */
 class MetersPageTest {
 
-    private static final Path PAGE = Path.of("../docs/meters.md");
+    private static final Path PAGE = Path.of("../docs/reference/meters.md");
     private static final String HEAD = "| Meter | Type | Unit | Meaning |\n|---|---|---|---|\n";
 
     private static String row(Meter.Id meter) {

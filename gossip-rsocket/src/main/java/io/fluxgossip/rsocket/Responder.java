@@ -174,6 +174,6 @@ final class Responder implements RSocket {
         if (frame instanceof Frame.Unknown unknown) {
             return "a message of kind " + unknown.fieldNumber() + " is unknown to this version";
         }
-        return "this kind of message does not belong in this interaction; docs/wire.md lists them";
+        return "this kind of message does not belong in this interaction; docs/internals/wire.md lists them";
     }
 }

@@ -95,7 +95,7 @@ class MetersTest {
         }
     }
 
-    /** docs/spring-boot.md describes this for monitoring systems that charge for each series. */
+    /** docs/reference/spring-boot.md describes this for monitoring systems that charge for each series. */
     @Test
     void withoutHistogramsATopicHasFewSeries() {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -126,7 +126,7 @@ public final class Main {
                     Integer turns,
             @Mixin Output out)
             throws Exception {
-        out.defaultTo(Path.of("docs/benchmarks.md"));
+        out.defaultTo(Path.of("docs/reference/benchmarks.md"));
         out.require(turns == null || turns >= 1, "--turns must be at least 1, was " + turns);
         sizes(nodes, out);
         Consumer<String> progress = out.start();
@@ -440,7 +440,7 @@ public final class Main {
             @Option(
                             names = "--picture",
                             paramLabel = "<file>",
-                            defaultValue = "docs/thin-line.svg",
+                            defaultValue = "docs/reference/thin-line.svg",
                             description = "File of the picture (default: ${DEFAULT-VALUE}).")
                     Path picture)
             throws IOException {

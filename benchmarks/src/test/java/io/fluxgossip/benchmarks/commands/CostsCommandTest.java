@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class CostsCommandTest {
 
-    private static final Path STRATEGIES = Path.of("../docs/strategies.md");
+    private static final Path STRATEGIES = Path.of("../docs/internals/strategies.md");
 
     @TempDir
     private Path folder = Path.of("replaced");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** The default form of digest costs little more than the best one. */
 class MatrixTest {
 
-    private static final Path PAGE = Path.of("../docs/reconciliation.md");
+    private static final Path PAGE = Path.of("../docs/internals/reconciliation.md");
 
     @Test
     @Tag("long")

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** Checks the table of docs/two-instances.md, with the settings of that page and real processes. */
+/** Checks the table of docs/guide/production.md, with the settings of that page and real processes. */
 class TwoInstancesTest {
 
-    private static final Path PAGE = Path.of("../../docs/two-instances.md");
+    private static final Path PAGE = Path.of("../../docs/guide/production.md");
     private static final int READY = 200;
     private static final int NOT_READY = 503;
 

@@ -38,7 +38,7 @@ class DashboardTest {
             node.topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable())
                     .put("k", "v")
                     .block(Cluster.LIMIT);
-            String dashboard = Files.readString(Path.of("../docs/grafana.json"));
+            String dashboard = Files.readString(Path.of("../docs/reference/grafana.json"));
             assertThat(names(registry.scrape())).containsAll(names(dashboard));
             assertThat(names(dashboard)).hasSizeGreaterThan(12);
         }

@@ -107,7 +107,7 @@ class DocsTest {
 
     @Test
     void examplesOfViewsMatchTestedCode() throws IOException {
-        assertThat(blocks(Files.readString(ROOT.resolve("docs/composing-streams.md"))))
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/views.md"))))
                 .hasSize(7)
                 .allMatch(code -> code.lines().count() <= 5)
                 .map(DocsTest::withoutSpacing)
@@ -118,7 +118,7 @@ class DocsTest {
 
     @Test
     void theExamplesOfEventsAreTheCodeThatRuns() throws IOException {
-        assertThat(blocks(Files.readString(ROOT.resolve("docs/events.md"))))
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/events.md"))))
                 .map(code -> code.replaceAll("\\s", ""))
                 .isEqualTo(Stream.of("EventsPageTest", "../../spring/manual/EventsPageBeansTest")
                         .flatMap(DocsTest::docsRegions)
@@ -136,7 +136,7 @@ class DocsTest {
 
     @Test
     void recipeForZonesIsTheCodeThatRuns() throws IOException {
-        assertThat(blocks(Files.readString(ROOT.resolve("docs/modes.md"))))
+        assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/modes.md"))))
                 .map(DocsTest::withoutSpacing)
                 .containsAll(docsRegions("ZonesRecipeTest")
                         .map(DocsTest::withoutSpacing)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
-/** Runs the examples of docs/events.md on two nodes that have just started. */
+/** Runs the examples of docs/reference/events.md on two nodes that have just started. */
 class EventsPageTest {
     private record Order(String item, int amount) {}
 

@@ -29,14 +29,14 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds the table of docs/settings.md against the code. {@code GuideExampleTest} checks its Spring properties. */
+/** Holds the table of docs/reference/settings.md against the code. {@code GuideExampleTest} checks its Spring properties. */
 class SettingsPageTest {
 
     private static final NodeSpec NODE = NodeSpec.of("cluster", "name");
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());
 
     private static List<String> row(String call) throws IOException {
-        String line = Files.readAllLines(Path.of("../docs/settings.md")).stream()
+        String line = Files.readAllLines(Path.of("../docs/reference/settings.md")).stream()
                 .filter(each -> each.startsWith("| `" + call + "` |"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("there is no row for " + call));
@@ -52,7 +52,7 @@ class SettingsPageTest {
 
     @Test
     void eachSettingIsListed() throws IOException {
-        String page = Files.readString(Path.of("../docs/settings.md"));
+        String page = Files.readString(Path.of("../docs/reference/settings.md"));
 
         assertThat(Stream.of(
                                 NodeSpec.class,

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
-/** Runs the example of docs/streams.md. {@link DocsTest} checks that the page shows this code. */
+/** Runs the example of docs/reference/streams.md. {@link DocsTest} checks that the page shows this code. */
 class StreamsPageTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -25,7 +25,7 @@ import reactor.netty.http.client.HttpClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks that docs/spring-boot.md agrees with the code. */
+/** Checks that docs/reference/spring-boot.md agrees with the code. */
 class GuideExampleTest {
 
     private static String page = "";
@@ -33,8 +33,8 @@ class GuideExampleTest {
 
     @BeforeAll
     static void readThePage() throws IOException {
-        page = Files.readString(Path.of("../docs/spring-boot.md"));
-        settings = Files.readString(Path.of("../docs/settings.md"));
+        page = Files.readString(Path.of("../docs/reference/spring-boot.md"));
+        settings = Files.readString(Path.of("../docs/reference/settings.md"));
     }
 
     private static List<String> found(String pattern, String text) {
