@@ -310,6 +310,7 @@ public final class ExchangeInitiator {
          */
         List<DigestRequest> compare(PeerDigest digest, int stateSum) {
             Digest theirs = digest.identifiedPart();
+            topic.onDigestOf(sync.peer(), theirs);
             boolean areAllOriginsNamed = digest.size() == theirs.watermarks().size();
             if (areAllOriginsNamed) {
                 repairs.onDigest(sync, topic, theirs, stateSum);

@@ -87,7 +87,7 @@ public final class Sources {
     /** An answer with bulk: its speed in bytes per millisecond, and the time until which that counts. */
     record Delivery(double speed, long untilMillis) {}
 
-    /** @param roundTripMillis the time that the challenger needs for an answer without entries */
+    /** A comparison of the present source with another peer. */
     private record Trial(Inflow source, double speedOfSource, PeerSync challenger, String topic, long startMillis) {}
 
     public Sources(CoreContext context, KnownNodes nodes, Outbox outbox, RttEstimator roundTrips) {

@@ -122,6 +122,17 @@ public final class Absences {
                 .toList();
     }
 
+    /** Queues for a peer how long these nodes have been absent, although it has not asked. */
+    public void offer(NodeId peer, List<NodeId> nodes) {
+        List<NodeId> known = nodes.stream()
+                .filter(absentNodes::containsKey)
+                .limit(MAX_IN_MESSAGE)
+                .toList();
+        if (!known.isEmpty() && !pendingAnswers.containsKey(peer)) {
+            pendingAnswers.put(peer, known);
+        }
+    }
+
     /** Returns for how long a node has been absent; 0 if it is not tracked. */
     private long absentMillis(NodeId node, long nowMillis) {
         AbsentNode absentNode = absentNodes.get(node);

@@ -38,6 +38,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         REFUSED
     }
 
+    /** How many of the attempts send something. */
     enum Pace {
         FULL,
         /** Other nodes probe the member too, so most attempts only let time pass. */
@@ -46,6 +47,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         ISOLATED
     }
 
+    /** What an attempt does. */
     enum Action {
         /** Sends a ping-req to the member. */
         PING,

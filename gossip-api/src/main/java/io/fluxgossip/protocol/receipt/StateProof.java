@@ -74,7 +74,7 @@ final class StateProof {
     private boolean isCollectionAnswered;
 
     /**
-     * Identifies the member's replica to which the evidence applies; see {@link OpenTopic#replicaId}.
+     * Identifies the member's replica to which the evidence applies; see {@link KeyComparison#encodeReplicaId}.
      * {@link #NONE} until an answer has contained it.
      */
     private long memberReplicaId = NONE;

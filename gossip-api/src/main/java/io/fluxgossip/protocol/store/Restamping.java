@@ -83,6 +83,7 @@ final class Restamping {
                         .forEach(this::moveDormant);
             }
         }
+        keyIndex.superseded().forgetSuccessorsAfter(maxTimestamp);
         keyIndex.histories().truncateAll(lowestCorrected, newHistory);
         keyIndex.histories().cover(newHistory, 0, lastAssigned);
         return updates;

@@ -59,6 +59,18 @@ final class SupersededLog {
         size = 0;
     }
 
+    /**
+     * Forgets that writes after this timestamp have superseded others, because they have been moved back in time. A
+     * sketch would otherwise count the superseded writes as still held, and no repair would fetch them again.
+     */
+    void forgetSuccessorsAfter(long timestamp) {
+        for (int index = 0; index < size; index++) {
+            if (successorTimestamps[index] > timestamp) {
+                successorHistories[index] = null;
+            }
+        }
+    }
+
     /** Returns the hash of the key of a superseded write; empty if it is not remembered. Searches the newest first. */
     OptionalLong keyHashOf(Version version) {
         for (int age = 1; age <= size; age++) {

@@ -40,8 +40,10 @@ public final class DroppedValues {
         Digest known();
     }
 
+    /** Asks an owner for its own values. */
     public record FromOwner(NodeId owner, Digest known) implements Request {}
 
+    /** Asks one connected peer for the values of all owners. */
     public record FromAnyPeer(Digest known) implements Request {}
 
     DroppedValues(CoreContext context, String topic, Replica replica, Peers peers) {

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.topic;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Exchanges;
@@ -313,6 +314,20 @@ public final class OpenTopic {
     /** Returns {@link Senders#ageOfAwaitedEvents}; 0 for a topic that holds no events. */
     public long ageOfAwaitedEvents() {
         return replica.holdsEvents() ? senders().ageOfAwaitedEvents() : 0;
+    }
+
+    /** Lets a peer forget the senders of events that it still lists, and that this node has forgotten. */
+    public void onDigestOf(NodeId peer, Digest theirs) {
+        if (replica.holdsEvents()) {
+            peers.absences()
+                    .offer(
+                            peer,
+                            theirs.watermarks().keySet().stream()
+                                    .filter(origin ->
+                                            !replica.histories().containsKey(origin) && replica.watermark(origin) > 0)
+                                    .map(NodeId::life)
+                                    .toList());
+        }
     }
 
     // Mode
