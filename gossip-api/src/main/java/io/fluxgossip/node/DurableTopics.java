@@ -8,6 +8,7 @@ import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.OpenedJournal;
+import io.fluxgossip.node.journal.SharedAllowance;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.journal.WatchedJournal;
 import io.fluxgossip.node.loop.Loop;
@@ -39,6 +40,7 @@ final class DurableTopics {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
+    private final SharedAllowance allowance = new SharedAllowance(this::topicCount);
     private final Loop loop;
     private final GossipCore core;
     private final HealthMonitor healthMonitor;
@@ -197,7 +199,7 @@ final class DurableTopics {
                     core,
                     Objects.requireNonNull(journal),
                     config,
-                    () -> writers.size() + Objects.requireNonNull(storedTopics).count(),
+                    allowance,
                     isStored -> reportHealth(config.name(), isStored));
             if (previousWriter != null) {
                 writer.startAfter(previousWriter, content);
@@ -305,5 +307,9 @@ final class DurableTopics {
             storedTopics.releaseAll();
         }
         return List.copyOf(closedWriters.values());
+    }
+
+    private int topicCount() {
+        return writers.size() + Objects.requireNonNull(storedTopics).count();
     }
 }

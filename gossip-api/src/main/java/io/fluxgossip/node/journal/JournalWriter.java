@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -164,7 +163,6 @@ public final class JournalWriter {
      * Creates the writer of a topic that has just been opened. It assumes that the journal has nothing of the topic,
      * unless {@link #continueRestoredGeneration} or {@link #startAfter} is called next.
      *
-     * @param topicCount returns the number of topics in the journal
      * @param storageHealthListener receives true after each stored batch, and false after each failure
      */
     public JournalWriter(
@@ -172,7 +170,7 @@ public final class JournalWriter {
             GossipCore core,
             WatchedJournal journal,
             TopicConfig config,
-            IntSupplier topicCount,
+            SharedAllowance allowance,
             Consumer<Boolean> storageHealthListener) {
         this.loop = loop;
         this.core = core;
@@ -180,7 +178,7 @@ public final class JournalWriter {
         this.topic = config.name();
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
-        this.policy = new RewritePolicy(replica, topicCount);
+        this.policy = new RewritePolicy(replica, allowance);
         this.idleRecordMillis =
                 Math.max(MIN_IDLE_RECORD_MILLIS, config.tombstoneTtl().toMillis() / 4);
         this.lastAppendMillis = loop.now();
@@ -312,8 +310,9 @@ public final class JournalWriter {
                 || !replica.fingerprint().equals(writtenFingerprint);
     }
 
+    /** A rewrite begins only after a record, so an idle topic appends an empty one for that too. */
     private boolean isIdleRecordDue() {
-        return loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0;
+        return (loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0) || policy.isDue(loop.now());
     }
 
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
@@ -405,7 +404,13 @@ public final class JournalWriter {
      * each piece of changes, so that the two kinds alternate.
      */
     private void advanceRewrite() {
-        if (copy == null && mayDelete && undeletedBefore == null && policy.isDue(journalBytes())) {
+        if (copy == null && mayDelete && undeletedBefore == null) {
+            policy.onAppended(journalBytes(), loop.now());
+        } else {
+            policy.returnLoan();
+        }
+        if (policy.isDue(loop.now())) {
+            policy.returnLoan();
             otherBytes = journalBytes();
             copy = new Generation(changes.number + 1);
             changes = new Generation(changes.number + 2);
@@ -535,6 +540,7 @@ public final class JournalWriter {
     public FinalState finish() {
         assert loop.isWithin();
         phase = Phase.FINISHED;
+        policy.returnLoan();
         gate.setClosed(false);
         List<MonoSink<Void>> waiters = removeAllWaiters();
         Generation replacing = rewriteCursor == null && mayDelete && otherBytes > 0 ? copy : null;

@@ -1,7 +1,6 @@
 package io.fluxgossip.node.journal;
 
 import io.fluxgossip.protocol.store.Replica;
-import java.util.function.IntSupplier;
 
 /** Decides when the journal of a topic is so much larger than a copy of its entries that it is rewritten. */
 final class RewritePolicy {
@@ -9,26 +8,28 @@ final class RewritePolicy {
     /** During a rewrite the journal holds one more copy, so it stays below three. */
     private static final double REWRITE_RATIO = 1.5;
 
-    /** Size that all topics together may have in addition, so that a small journal is rarely rewritten. */
-    private static final long SHARED_ALLOWANCE_BYTES = 768 << 10;
-
-    private static final long MIN_ALLOWANCE_BYTES = 4 << 10;
+    /**
+     * Time after which a topic is rewritten to return what it has borrowed, so that one that has become idle does too.
+     */
+    private static final long LOAN_MILLIS = 60_000;
 
     // Usual bytes in a record, besides keys and values.
     private static final int ENTRY_BYTES = 16;
     private static final int ORIGIN_BYTES = 64;
 
     private final Replica replica;
-    private final IntSupplier topicCount;
+    private final SharedAllowance allowance;
 
     /** The real size of the last whole copy, and the estimate at that time. */
     private long measuredBytes = 1;
 
     private long estimatedBytes = 1;
+    private long borrowedBytes;
+    private long borrowedSinceMillis;
 
-    RewritePolicy(Replica replica, IntSupplier topicCount) {
+    RewritePolicy(Replica replica, SharedAllowance allowance) {
         this.replica = replica;
-        this.topicCount = topicCount;
+        this.allowance = allowance;
     }
 
     void onCopyStored(long bytes) {
@@ -51,16 +52,27 @@ final class RewritePolicy {
                 : (long) ((double) measuredBytes * now / estimatedBytes);
     }
 
-    private long allowance() {
-        return Math.max(MIN_ALLOWANCE_BYTES, SHARED_ALLOWANCE_BYTES / Math.max(1, topicCount.getAsInt()));
+    /** Borrows what a journal of this size has beyond its limit. */
+    void onAppended(long journalBytes, long nowMillis) {
+        if (borrowedBytes == 0) {
+            borrowedSinceMillis = nowMillis;
+        }
+        returnLoan();
+        borrowedBytes = Math.max(0, journalBytes - (long) (REWRITE_RATIO * copyBytes()) - allowance.shareBytes());
+        allowance.borrow(borrowedBytes);
     }
 
-    boolean isDue(long journalBytes) {
-        return journalBytes > REWRITE_RATIO * copyBytes() + allowance();
+    void returnLoan() {
+        allowance.borrow(-borrowedBytes);
+        borrowedBytes = 0;
+    }
+
+    boolean isDue(long nowMillis) {
+        return borrowedBytes > 0 && (allowance.isExceeded() || nowMillis - borrowedSinceMillis >= LOAN_MILLIS);
     }
 
     /** Returns whether so much has been appended during a rewrite that writes have to be slowed down. */
     boolean isOutrunBy(long appendedBytes) {
-        return appendedBytes > 2 * copyBytes() + SHARED_ALLOWANCE_BYTES;
+        return appendedBytes > 2 * copyBytes() + SharedAllowance.TOTAL_BYTES;
     }
 }
