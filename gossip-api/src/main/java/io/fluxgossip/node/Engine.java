@@ -152,7 +152,9 @@ public final class Engine implements Transport.Host {
     private TopicList listTopics(NodeId peer, String after) {
         int limit = Math.max(1, settings.config().deltaBytes() / TopicList.MAX_TOPIC_BYTES);
         List<TopicInfo> next = topics.list(peer, after, limit);
-        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null, topics.notReadyAmong(next));
+        Set<String> notReady = topics.notReadyAmong(next);
+        topics.refreshReadiness(next);
+        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null, notReady);
     }
 
     /** Checks before each input whether the wall clock was set. The loop is created before the watch that does it. */

@@ -364,6 +364,16 @@ final class LocalNode implements GossipNode, SharedTopics {
         }
 
         @Override
+        public boolean isHeldBack() {
+            return engine.topics().isNodeHeldBack();
+        }
+
+        @Override
+        public Set<NodeId> membersLacking(String topic) {
+            return engine.topics().membersLacking(topic);
+        }
+
+        @Override
         public void onEndedWork(String name, TopicSpec<?, ?> topic) {
             engine.meters().unregisterWork(name);
             engine.topics().closeUnused(topic);

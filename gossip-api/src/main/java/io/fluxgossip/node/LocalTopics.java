@@ -235,6 +235,7 @@ public final class LocalTopics {
             pipeline.setUpdateListener(topic.name(), updates -> {
                 durableTopics.recordUpdates(topic.name(), updates);
                 topic.onUpdates(updates);
+                checks.onTopicChanged(topic.name());
             });
             loop.perform(core.open(loop.now(), topic.spec().config(), topic.replica()));
             durableTopics.afterOpen(topic.spec().config(), topic.journalContent());
@@ -335,12 +336,21 @@ public final class LocalTopics {
 
     /** Returns the names of those of these topics with which this node does not serve. */
     Set<String> notReadyAmong(List<TopicInfo> listed) {
-        boolean isHeldBack = checks.isNodeHeldBack();
         return listed.stream()
                 .map(info -> Objects.requireNonNull(topics.get(info.name())))
-                .filter(topic -> isHeldBack || !topic.readyGate().isOpen() || checks.isUnreadable(topic.name()))
+                .filter(topic -> checks.isNodeHeldBack()
+                        || topic.readyGate().isKeepingCallers()
+                        || checks.isUnreadable(topic.name()))
                 .map(LocalTopic::name)
                 .collect(Collectors.toSet());
+    }
+
+    /** Brings {@link #notReadyAmong} up to date within seconds, for a node that is held back and will ask again. */
+    void refreshReadiness(List<TopicInfo> listed) {
+        for (TopicInfo info : listed) {
+            ifOpen(info.name(), topic -> topic.readyGate().queryMembersUnlessOpen());
+            checks.refresh(info.name());
+        }
     }
 
     /** Completes within the loop when this node holds what some members hold of the selected topics. */
@@ -376,6 +386,16 @@ public final class LocalTopics {
 
     void onMembersChanged() {
         topics.values().forEach(LocalTopic::requestCleanup);
+    }
+
+    boolean isNodeHeldBack() {
+        return checks.isNodeHeldBack();
+    }
+
+    /** See {@link GossipCore#membersLacking}. */
+    Set<NodeId> membersLacking(String topic) {
+        assert loop.isWithin();
+        return core.isOpen(topic) ? core.membersLacking(topic) : Set.of();
     }
 
     /** Releases the heap budget of all topics and fails the calls that wait for them, because the node is closed. */

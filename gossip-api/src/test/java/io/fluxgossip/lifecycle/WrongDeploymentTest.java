@@ -12,6 +12,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MergingSpec;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.ReplicatedTopic;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +94,7 @@ class WrongDeploymentTest {
 
         assertThat(becomesReady(node)).isTrue();
         assertThat(reasonsOf(node)).contains("topic 't'", "90 of 100", "cannot be decoded");
-        assertThat(meters.get(GossipMeter.UNREADABLE).functionCounter().count()).isGreaterThanOrEqualTo(90);
+        assertThat(meters.get(GossipMeter.UNREADABLE).functionCounter().count()).isEqualTo(90);
 
         old.keys().forEach(key -> old.put(key, "2").block());
         cluster.advance(ofSeconds(15));
@@ -260,5 +262,79 @@ class WrongDeploymentTest {
                 .hasMessageContaining("takes the ownership of a value from owner");
         assertThat(owner.update("user", status -> "busy").block()).isNotNull();
         assertThat(lenient.update("user", status -> "away").block()).isNotNull();
+    }
+
+    @Test
+    void earlyWritesOfTheWrongVersionDoNotMakeTheOnlyHolderGiveWay() {
+        Topic<String, Long> old = cluster.node("n1").topic(NUMBERS);
+        IntStream.range(0, 100).forEach(i -> old.put("k" + i, 1L).block());
+        old.changes().subscribe();
+        cluster.advance(ofSeconds(5));
+        GossipNode node = start("new", true);
+        Topic<String, long[]> wrong = node.topic(TopicSpec.of("t", Codec.utf8(), Codec.json(long[].class)));
+
+        IntStream.range(0, 10).forEach(i -> wrong.put("new" + i, new long[2]).block());
+
+        assertThat(becomesReady(node)).isFalse();
+    }
+
+    @Test
+    void memberOfTheWrongKindDoesNotHoldTheRightVersionBack() {
+        fill(10, 0);
+        start("wrong", true).topic(COUNTS);
+        cluster.advance(ofSeconds(10));
+        List.of("n1", "n2").forEach(cluster::crash);
+        cluster.advance(ofMinutes(1));
+
+        GossipNode node = start("right", true);
+        node.topic(TEXTS);
+
+        assertThat(becomesReady(node)).isTrue();
+    }
+
+    @Test
+    void memberThatCannotReadTheValuesEitherHoldsNoNodeBack() {
+        cluster.topics(NUMBERS);
+        GossipNode tool = cluster.add("tool", NodeSpec::observer);
+        cluster.advance(ofSeconds(5));
+        IntStream.range(0, 10)
+                .forEach(i -> tool.topic(TEXTS).put("k" + i, "text").block());
+        cluster.advance(ofSeconds(5));
+
+        GossipNode node = start("new", true);
+        node.topic(NUMBERS);
+
+        assertThat(becomesReady(node)).isTrue();
+    }
+
+    @Test
+    void singletonThatHasStartedBeforeTheTopicWasOpenedMovesToAGoodNode() {
+        fill(0, 10);
+        GossipNode node = start("new", true);
+        node.singleton("job").run(stop -> stop).subscribe();
+        cluster.advance(ofSeconds(5));
+        cluster.node("n1").singleton("job").run(stop -> stop).subscribe();
+
+        node.topic(NUMBERS);
+        cluster.advance(ofSeconds(10));
+
+        assertThat(node.runningWork()).containsEntry("job", 0);
+        assertThat(cluster.node("n1").runningWork()).containsEntry("job", 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 400, 0, false", "5, 1, 20, true"})
+    void setsAreJudgedByTheirElements(int sets, int unreadable, int readable, boolean isReady) {
+        for (int i = 0; i < sets * (unreadable + readable); i++) {
+            cluster.node("n1")
+                    .topic(SETS)
+                    .add("set" + i % sets, (i / sets < unreadable ? "text" : "") + i)
+                    .block();
+        }
+        cluster.advance(ofSeconds(5));
+        GossipNode node = start("new", true);
+        node.topic(TopicSpec.set("t", Codec.utf8(), Codec.json(Long.class)));
+
+        assertThat(becomesReady(node)).isEqualTo(isReady);
     }
 }

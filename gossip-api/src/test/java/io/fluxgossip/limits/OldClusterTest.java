@@ -7,20 +7,24 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MergingSpec;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +112,7 @@ class OldClusterTest {
                 meters.get(GossipMeter.TOMBSTONES.meterName()).tag("node", "n1").gauge();
         assertThat(tombstones.value()).isOne();
 
-        cluster.nodes().forEach(node -> cluster.setClock(node.id().name(), ofHours(48)));
+        cluster.nodes().forEach(node -> cluster.setClock(node.id().name(), Duration.ofDays(2)));
         cluster.advance(ofMinutes(2));
 
         assertThat(tombstones.value()).isZero();
@@ -174,6 +178,44 @@ class OldClusterTest {
         assertThat(openTopics()).isEmpty();
     }
 
+    @Test
+    void candidateThatEndsWhileMembersForgetEachOtherBlocksNoLaterOne() {
+        try (SimulatedCluster forgetful = SimulatedCluster.of(
+                3, 1, node -> node.detection(Detection.probing().withForgetAfter(ofMinutes(10))))) {
+            Disposable job =
+                    forgetful.node("n1").singleton("job").run(stop -> stop).subscribe();
+            forgetful.advance(ofSeconds(10));
+            Disposable other =
+                    forgetful.node("n2").singleton("job").run(stop -> stop).subscribe();
+            forgetful.advance(ofSeconds(10));
+            forgetful.partition("n1");
+            job.dispose();
+            forgetful.advance(ofHours(2));
+            assertThat(forgetful.node("n1").fingerprints().block()).isEmpty();
+            forgetful.heal();
+            forgetful.advance(ofMinutes(20));
+            assertThat(forgetful.node("n1").currentMembers()).hasSize(2);
+
+            forgetful.node("n3").singleton("job").run(stop -> stop).subscribe();
+            other.dispose();
+            forgetful.advance(ofSeconds(30));
+
+            assertThat(forgetful.node("n3").runningWork()).containsEntry("job", 1);
+        }
+    }
+
+    @Test
+    void crashOfAMemberWithoutTheTopicKeepsNoWorkOpen() {
+        Disposable job = first.singleton("job").run(stop -> stop).subscribe();
+        cluster.advance(ofSeconds(10));
+
+        job.dispose();
+        cluster.crash("n3");
+        cluster.advance(ofHours(1));
+
+        assertThat(openTopics()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"50, ISOLATED", "70, UP"})
     void crashCountsTowardsAnIsolationForAnHour(int minutes, Health.State expected) {
@@ -233,5 +275,45 @@ class OldClusterTest {
         cluster.advance(ofMinutes(2));
 
         assertThat(notes.get(2).get("key")).isEqualTo(notes.get(0).get("key")).containsExactly("old");
+    }
+
+    @Test
+    void observerGivesUpAnEventThatNoMemberHas() {
+        EventSpec<String> events = TopicSpec.events("events", Codec.utf8());
+        cluster.topics(events);
+        cluster.partition("n1", "n3");
+        cluster.node("n2").topic(events).publish("lost").subscribe();
+        GossipNode observer = cluster.add("observer", NodeSpec::observer);
+        observer.topic(events);
+        cluster.advance(ofSeconds(40));
+
+        leave("n2");
+        cluster.heal();
+        cluster.advance(ofMinutes(5));
+
+        assertThat(observer.fingerprints().block())
+                .isEqualTo(first.fingerprints().block());
+    }
+
+    @Test
+    void nodeThatCouldNotAskHowLongASenderIsGoneForgetsItWithTheOthers() {
+        EventSpec<String> events = TopicSpec.events("events", Codec.utf8());
+        cluster.topics(events).get(2).publish("last").subscribe();
+        cluster.advance(ofSeconds(5));
+        leave("n3");
+        leave("n2");
+        cluster.advance(ofHours(23).plusMinutes(45));
+        List<GossipNode> young = List.of(cluster.add("n4"), cluster.add("n5"));
+        young.forEach(node -> node.topic(events));
+        cluster.advance(ofSeconds(5));
+
+        cluster.partition("n1");
+        cluster.advance(ofMinutes(10));
+        cluster.heal();
+        cluster.advance(ofMinutes(10));
+
+        assertThat(young)
+                .allSatisfy(node -> assertThat(node.fingerprints().block())
+                        .isEqualTo(first.fingerprints().block()));
     }
 }

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the packages, classes, methods and files named in docs/internals/architecture.md and docs/internals/extending.md exist. */
+/**
+ * Checks that the packages, classes, methods and files named in docs/internals/architecture.md and
+ * docs/internals/extending.md exist.
+ */
 class ArchitecturePageTest {
 
     private static final Path ROOT = Path.of("..");

@@ -19,7 +19,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/reference/meters.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it. */
+/**
+ * The table in docs/reference/meters.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it.
+ */
 class MetersPageTest {
 
     private static final Path PAGE = Path.of("../docs/reference/meters.md");
@@ -52,7 +54,7 @@ class MetersPageTest {
     @Test
     void thePageDescribesEachMeterAsItsRegistrationDoes() throws IOException {
         String rows = rows();
-        assertThat(rows).hasLineCount(GossipMeter.values().length + 2);
+        assertThat(rows).hasLineCount(GossipMeter.values().length + 3);
         String page = Files.readString(PAGE);
         String generated = page.substring(0, page.indexOf(HEAD) + HEAD.length()) + rows;
         if (Boolean.getBoolean("gossip.write")) {

@@ -126,7 +126,10 @@ final class EventChecks {
         topic.ready().subscribe(null, closed -> {}, () -> ready(opening));
     }
 
-    /** A topic that is not ready reports expired events as missed only if the clocks are right; see docs/reference/events.md. */
+    /**
+     * A topic that is not ready reports expired events as missed only if the clocks are right; see
+     * docs/reference/events.md.
+     */
     private void ready(Opening opening) {
         opening.isReady = true;
         if (opening.hadWrongClocks) {

@@ -43,7 +43,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The guarantees of single calls in docs/reference/lifecycle.md. {@code LifecycleStormTest} makes the calls in random order. */
+/**
+ * The guarantees of single calls in docs/reference/lifecycle.md. {@code LifecycleStormTest} makes the calls in random
+ * order.
+ */
 class LifecycleTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

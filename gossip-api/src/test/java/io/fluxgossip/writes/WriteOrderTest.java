@@ -119,6 +119,7 @@ class WriteOrderTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // the compiler of Java 17 does not read the annotations of compiled type arguments
     void updateThatNeedsAValueSeesAQueuedPut() {
         becomeReady();
 

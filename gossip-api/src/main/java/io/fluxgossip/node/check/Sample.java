@@ -14,16 +14,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of decoding some of the values that other nodes have written to a topic.
  *
+ * @param own the number of this node's own values that were passed over
  * @param firstError empty if all are readable
  */
-record Sample(int size, int unreadable, String firstError) {
+record Sample(int own, int size, int unreadable, String firstError) {
 
-    static final Sample EMPTY = new Sample(0, 0, "");
+    static final Sample EMPTY = new Sample(0, 0, 0, "");
 
     /** Fewer values say too little, and one bad value must not block a start. */
     private static final int MIN_SIZE = 5;
 
     private static final int MAX_SIZE = 100;
+    private static final int MAX_ELEMENTS_OF_SET = 10;
 
     /** A sample that has its smallest size ends at this many bytes. */
     private static final int MAX_BYTES = 1 << 20;
@@ -40,9 +42,17 @@ record Sample(int size, int unreadable, String firstError) {
         Iterator<Bytes> keys = store.keys();
         for (int visited = 0; visited < MAX_VISITED && keys.hasNext() && !sample.isFullAt(bytes); visited++) {
             Entry entry = store.get(keys.next());
-            if (entry != null && entry.isShown() && !entry.origin().life().equals(self) && !codec.isForeign(entry)) {
+            if (entry == null || !entry.isShown() || codec.isForeign(entry)) {
+                continue;
+            }
+            if (entry.origin().life().equals(self)) {
+                sample = new Sample(sample.own + 1, sample.size, sample.unreadable, sample.firstError);
+            } else {
                 bytes += entry.payloadBytes();
-                sample = sample.with(codec.tryDecode(entry).orElse(null));
+                for (Optional<CodecException> error :
+                        codec.tryDecode(entry, Math.min(MAX_ELEMENTS_OF_SET, MAX_SIZE - sample.size))) {
+                    sample = sample.with(error.orElse(null));
+                }
             }
         }
         return sample;
@@ -54,10 +64,11 @@ record Sample(int size, int unreadable, String firstError) {
 
     private Sample with(@Nullable CodecException error) {
         if (error == null) {
-            return new Sample(size + 1, unreadable, firstError);
+            return new Sample(own, size + 1, unreadable, firstError);
         }
         String text = Names.onOneLine(String.valueOf(error.getMessage()));
         return new Sample(
+                own,
                 size + 1,
                 unreadable + 1,
                 unreadable > 0 ? firstError : text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
@@ -65,6 +76,10 @@ record Sample(int size, int unreadable, String firstError) {
 
     boolean isMostlyUnreadable() {
         return size >= MIN_SIZE && 2 * unreadable > size;
+    }
+
+    boolean isMostlyUnreadableWithOwn() {
+        return isMostlyUnreadable() && 2 * unreadable > size + own;
     }
 
     Optional<String> fault() {

@@ -4,6 +4,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.node.check.ServingHolders.Holder;
+import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.topic.LocalTopic;
@@ -21,7 +22,7 @@ import reactor.util.Loggers;
 
 /**
  * Checks whether this node can read one topic: when its entries have arrived, after a reader or the replica has found
- * a wrong entry, and again until the fault has ended. A fault is logged, and is a reason of health.
+ * a wrong entry, and after further changes until the fault has ended. A fault is logged, and is a reason of health.
  *
  * <pre>
  * ARRIVING ──► ON_TRIAL ──► ADMITTED
@@ -37,7 +38,7 @@ final class TopicCheck {
     /** Time between two checks while the topic is held back, and from a wrong entry until its first report. */
     private static final long SHORT_PAUSE_MILLIS = 2_000;
 
-    /** Time between two checks while a fault is only reported. */
+    /** Shortest time between two checks while a fault is only reported. */
     private static final long LONG_PAUSE_MILLIS = 10_000;
 
     /** Time after which a codec that blocks no longer delays readiness. */
@@ -68,7 +69,8 @@ final class TopicCheck {
     private final AtomicBoolean isCheckPending = new AtomicBoolean(true);
 
     private Phase phase = Phase.ARRIVING;
-    private boolean isReported;
+    private volatile boolean isReported;
+    private boolean hasChanged;
     private boolean isUnreadable;
 
     TopicCheck(TopicChecks node, LocalTopic<?, ?> topic) {
@@ -93,7 +95,21 @@ final class TopicCheck {
 
     private void request() {
         if (!isCheckPending.getAndSet(true)) {
-            checkIn(SHORT_PAUSE_MILLIS);
+            checkIn(isReported ? LONG_PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
+        }
+    }
+
+    void onTopicChanged() {
+        hasChanged = true;
+        if (isReported) {
+            request();
+        }
+    }
+
+    /** Has the topic checked again, unless it is as it was at the last check. */
+    void refresh() {
+        if (hasChanged) {
+            request();
         }
     }
 
@@ -103,6 +119,7 @@ final class TopicCheck {
 
     private void check() {
         if (phase != Phase.CLOSED) {
+            hasChanged = false;
             List<NodeId> holders = phase == Phase.ON_TRIAL ? node.core.holders(topic.name()) : List.of();
             sample().flatMap(sample -> servingAmong(holders, sample).map(serving -> judge(sample, serving)))
                     .onErrorReturn(new Verdict("", false, false))
@@ -146,7 +163,9 @@ final class TopicCheck {
     }
 
     private Verdict judge(Sample sample, List<Holder> serving) {
-        boolean isKindConfirmed = serving.stream().anyMatch(holder -> holder.kind() == topic.kind());
+        boolean doEntriesFit =
+                sample.size() > 0 && topic.foreignEntries().writer().isEmpty();
+        boolean isKindConfirmed = doEntriesFit || serving.stream().anyMatch(holder -> holder.kind() == topic.kind());
         Optional<String> otherKind = serving.stream()
                 .filter(holder -> !isKindConfirmed && holder.kind() != null)
                 .findFirst()
@@ -155,8 +174,10 @@ final class TopicCheck {
         String fault = Stream.of(otherKind, topic.foreignEntries().writer().map(this::describeForeign), sample.fault())
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining("; "));
+        boolean isUseless = (hasUnreadableState(sample) && sample.isMostlyUnreadableWithOwn())
+                || (topic.size() == 0 && topic.foreignEntries().heldCount() > 0);
         boolean isWrong = isKindConfirmed ? hasUnreadableState(sample) : otherKind.isPresent() || cannotRead(sample);
-        return new Verdict(fault, hasUnreadableState(sample), isWrong && !serving.isEmpty());
+        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty());
     }
 
     private String describeForeign(String writer) {
@@ -172,22 +193,19 @@ final class TopicCheck {
         isUnreadable = verdict.isUnreadable;
         if (phase == Phase.ON_TRIAL && verdict.holdsBack && node.mayHoldBack()) {
             String reason = "topic '" + topic.name() + "' is held back: " + verdict.fault + REMEDY;
-            topic.inlet().holdBack(reason);
+            holdBack(reason);
             report(reason);
             checkIn(SHORT_PAUSE_MILLIS);
             return;
         }
-        if (verdict.fault.isEmpty()) {
-            report(null);
-            isCheckPending.set(false);
-            topic.foreignEntries().writer().ifPresent(foundMeanwhile -> request());
-        } else {
-            report("in topic '" + topic.name() + "', " + verdict.fault);
-            checkIn(LONG_PAUSE_MILLIS);
+        report(verdict.fault.isEmpty() ? null : "in topic '" + topic.name() + "', " + verdict.fault);
+        isCheckPending.set(false);
+        if (isReportOutdatedSoon()) {
+            request();
         }
         if (phase == Phase.ON_TRIAL) {
             phase = Phase.ADMITTED;
-            topic.inlet().holdBack(null);
+            holdBack(null);
             topic.requestCleanup();
             admitted.complete();
         }
@@ -205,8 +223,20 @@ final class TopicCheck {
         isReported = reason != null;
     }
 
-    boolean isHeldBack() {
-        return topic.inlet().isHeldBack();
+    private void holdBack(@Nullable String reason) {
+        topic.inlet().holdBack(reason);
+        node.setHeldBack(topic.name(), reason != null);
+    }
+
+    /** Entries may have changed during the check. Another kind that has left no entries ends without a change. */
+    private boolean isReportOutdatedSoon() {
+        ForeignEntries foreign = topic.foreignEntries();
+        if (!isReported) {
+            return foreign.writer().isPresent();
+        }
+        return hasChanged
+                || phase == Phase.ON_TRIAL
+                || (foreign.heldCount() == 0 && foreign.writer().isPresent());
     }
 
     boolean isUnreadable() {
@@ -215,6 +245,7 @@ final class TopicCheck {
 
     void close() {
         phase = Phase.CLOSED;
+        holdBack(null);
         report(null);
     }
 }

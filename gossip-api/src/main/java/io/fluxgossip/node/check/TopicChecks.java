@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -36,6 +37,7 @@ public final class TopicChecks {
     /** The open topics of a strict node that are not ready yet. */
     private final Set<String> unready = new HashSet<>();
 
+    private final Set<String> heldBack = ConcurrentHashMap.newKeySet();
     private long allReadyMillis = Long.MAX_VALUE;
     private volatile boolean mayHoldBack;
 
@@ -84,10 +86,20 @@ public final class TopicChecks {
         return mayHoldBack;
     }
 
-    /** Whether any topic keeps this node from serving. Two such nodes must not hold each other back. */
+    /**
+     * Whether any topic keeps this node from serving. Two such nodes must not hold each other back. Safe for any
+     * thread.
+     */
     public boolean isNodeHeldBack() {
-        assert loop.isWithin();
-        return checks.values().stream().anyMatch(TopicCheck::isHeldBack);
+        return !heldBack.isEmpty();
+    }
+
+    void setHeldBack(String topic, boolean isHeldBack) {
+        if (isHeldBack) {
+            heldBack.add(topic);
+        } else {
+            heldBack.remove(topic);
+        }
     }
 
     /**
@@ -97,5 +109,17 @@ public final class TopicChecks {
         assert loop.isWithin();
         TopicCheck check = checks.get(topic);
         return check != null && check.isUnreadable();
+    }
+
+    public void onTopicChanged(String topic) {
+        TopicCheck check = checks.get(topic);
+        if (check != null) {
+            check.onTopicChanged();
+        }
+    }
+
+    /** Brings {@link #isUnreadable} up to date within seconds. */
+    public void refresh(String topic) {
+        Optional.ofNullable(checks.get(topic)).ifPresent(TopicCheck::refresh);
     }
 }

@@ -12,8 +12,10 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.node.loop.RefusalLog;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.merge.LargeSets;
 import io.fluxgossip.protocol.merge.MergeKind;
 import io.fluxgossip.protocol.merge.MergedStore;
+import io.fluxgossip.protocol.merge.Unpacker;
 import io.fluxgossip.protocol.store.Store;
 import java.util.Collections;
 import java.util.Comparator;
@@ -177,11 +179,26 @@ public final class EntryCodec<K, V> {
         return decode("value", valueDecoder, bytesOf(entry), entry.key());
     }
 
-    /** Decodes the key and the value of an entry, and returns the error; empty if both are readable. */
-    public Optional<CodecException> tryDecode(Entry entry) {
+    /**
+     * Decodes an entry, and returns the error, if any, for each of its values. A set has a value for each of its first
+     * elements.
+     */
+    public List<Optional<CodecException>> tryDecode(Entry entry, int maxElements) {
+        if (!(store instanceof MergedStore merged && parts.values() instanceof MergedCodecs.Elements<?> sets)) {
+            return List.of(tryDecode(entry.key(), valueDecoder, bytesOf(entry)));
+        }
+        LargeSets.Elements large = merged.largeSets().find(bytesOf(entry));
+        List<Bytes> elements = large == null ? Unpacker.unpackList(bytesOf(entry)) : large.toList();
+        return elements.stream()
+                .limit(maxElements)
+                .map(element -> tryDecode(entry.key(), sets.elements(), element))
+                .toList();
+    }
+
+    private Optional<CodecException> tryDecode(Bytes key, Codec<?> values, Bytes value) {
         try {
-            decode("key", parts.keys(), entry.key(), entry.key());
-            decodeValue(entry);
+            decode("key", parts.keys(), key, key);
+            decode("value", values, value, key);
             return Optional.empty();
         } catch (CodecException unreadable) {
             return Optional.of(unreadable);

@@ -98,7 +98,13 @@ public final class ReadyGate {
         }
     }
 
-    private void queryMembersUnlessOpen() {
+    /** Whether a caller waits in vain. Without a caller, the gate may be closed only because no member was asked. */
+    public boolean isKeepingCallers() {
+        return !isOpen && isAwaited.get();
+    }
+
+    /** Asks the members at once, as for a waiting caller. */
+    public void queryMembersUnlessOpen() {
         if (!isOpen && !isAwaited.getAndSet(true)) {
             loop.submitInput(now -> core.hurry(now, topic));
         }

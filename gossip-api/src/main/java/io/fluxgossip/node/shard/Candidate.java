@@ -193,7 +193,11 @@ final class Candidate<K, V> {
             jobs.findFailing(FAILURES_UNTIL_OFFER)
                     .ifPresent(restarts -> coordination.offer(restarts.endMillis(), loop.now()));
         }
-        coordination.update(entries, hasPassedBarrier, node::isTrusted, loop.now());
+        boolean isHeldBack = node.host.isHeldBack();
+        if (isHeldBack) {
+            coordination.suspend();
+        }
+        coordination.update(entries, hasPassedBarrier && !isHeldBack, node::isTrusted, loop.now());
         jobs.update(rows);
         writeEntry();
     }
@@ -269,7 +273,7 @@ final class Candidate<K, V> {
                 written = null;
             }
             checkTimer.update(loop.schedule(task::request, CHECK_MILLIS));
-            Optional<String> obstacle = newestRows == null
+            Optional<String> obstacle = newestRows == null || node.host.isHeldBack()
                     ? Optional.of("this node or the view of its rows is not ready")
                     : Optional.ofNullable(refusal)
                             .or(() -> Optional.ofNullable(coordination.obstacle()))

@@ -55,6 +55,12 @@ public final class Candidates {
 
         boolean isObserver();
 
+        /** Whether the node is strict, and has found that it cannot read a topic. */
+        boolean isHeldBack();
+
+        /** Returns the present members that do not have a topic open. Is called within the loop. */
+        Set<NodeId> membersLacking(String topic);
+
         /** Completes when the selected topics are ready. */
         Mono<Void> whenReady(Predicate<String> topics);
 
@@ -73,7 +79,12 @@ public final class Candidates {
 
     public Candidates(Loop loop, GossipNode node, Members members, Host host) {
         this.loop = loop;
-        this.topics = new WorkTopics(loop, members, name -> node.topic(Candidacy.topicOf(name)), this::forget);
+        this.topics = new WorkTopics(
+                loop,
+                members,
+                name -> node.topic(Candidacy.topicOf(name)),
+                name -> host.membersLacking(Candidacy.TOPIC_PREFIX + name),
+                this::forget);
         this.members = members;
         this.host = host;
         Delivery delivery = loop.delivery();
@@ -90,6 +101,9 @@ public final class Candidates {
 
     /** Returns the entries of all candidates, as a view that can be combined with {@code rows}. */
     View<String, Candidacy> entriesOf(String name, LocalView<?, ?> rows) {
+        // The topic is opened at once, so that the first subscriber need not wait for its entries.
+        topics.acquire(name);
+        topics.release(name);
         return rows.deferred(List.of(this, name), () -> topics.acquire(name).view(), () -> topics.release(name));
     }
 

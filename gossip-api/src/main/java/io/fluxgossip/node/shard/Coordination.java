@@ -253,6 +253,14 @@ final class Coordination {
         }
     }
 
+    /** Stops all rows, and leaves them to the others until an update says again that all know this candidate. */
+    void suspend() {
+        if (phase != Phase.JOINING) {
+            phase = Phase.JOINING;
+            round++;
+        }
+    }
+
     /** Lets the others start the rows that have ended. Returns false if a legacy candidate would start all of them. */
     boolean leave() {
         if (!assignment.hasLegacyCandidate()) {

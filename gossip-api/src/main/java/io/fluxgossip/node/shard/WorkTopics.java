@@ -1,11 +1,13 @@
 package io.fluxgossip.node.shard;
 
 import io.fluxgossip.Topic;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +22,7 @@ import reactor.core.Disposables;
  *
  * <p>A member that was cut off may still hold an entry of this node, and would wait for that candidate for ever. So a
  * topic stays open until the members that failed during its use have returned, and have had time to fetch the delete.
+ * It also closes when they are forgotten, since they have then dropped the entry.
  */
 final class WorkTopics {
 
@@ -32,6 +35,7 @@ final class WorkTopics {
     private final Loop loop;
     private final Members members;
     private final Function<String, Topic<String, Candidacy>> open;
+    private final Function<String, Set<NodeId>> membersLacking;
     private final Consumer<String> close;
     private final Map<String, Use> uses = new HashMap<>();
 
@@ -53,7 +57,13 @@ final class WorkTopics {
     }
 
     /** @param close closes the topic of the work with this name at once, within the loop */
-    WorkTopics(Loop loop, Members members, Function<String, Topic<String, Candidacy>> open, Consumer<String> close) {
+    WorkTopics(
+            Loop loop,
+            Members members,
+            Function<String, Topic<String, Candidacy>> open,
+            Function<String, Set<NodeId>> membersLacking,
+            Consumer<String> close) {
+        this.membersLacking = membersLacking;
         this.loop = loop;
         this.members = members;
         this.open = open;
@@ -79,8 +89,17 @@ final class WorkTopics {
         Use use = Objects.requireNonNull(uses.get(name));
         use.subscribers--;
         if (use.subscribers == 0) {
-            ifUnusedAfter(SETTLE_TIME, use, () -> awaitReturn(use, failedDuring(use)));
+            ifUnusedAfter(Duration.ofMillis(1), use, () -> settle(use));
         }
+    }
+
+    private void settle(Use use) {
+        Set<NodeId> unconcerned = membersLacking.apply(use.name);
+        ifUnusedAfter(SETTLE_TIME, use, () -> {
+            Set<String> failed = new HashSet<>(failedDuring(use));
+            unconcerned.forEach(member -> failed.remove(member.name()));
+            awaitReturn(use, failed);
+        });
     }
 
     private Set<String> failedDuring(Use use) {

@@ -1,9 +1,9 @@
 package io.fluxgossip.node.stream;
 
 import io.fluxgossip.node.loop.Delivery;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
@@ -25,10 +25,14 @@ public final class Subscribers {
     private final Delivery delivery;
     private final Runnable onRemoved;
     private final Delivery.Task wakeTask;
-    private final Set<ConflatedSubscription<?>> subscriptions = ConcurrentHashMap.newKeySet();
 
-    /** All subscriptions if they are few; null otherwise. */
-    private volatile @Nullable List<ConflatedSubscription<?>> few = List.of();
+    /** The subscriptions in their order, so that a simulation wakes them alike in every run; guarded by this object. */
+    private final Set<ConflatedSubscription<?>> subscriptions = new LinkedHashSet<>();
+
+    /** A copy of them; null after a change of many, until it is needed. */
+    private volatile @Nullable List<ConflatedSubscription<?>> copy = List.of();
+
+    private volatile int size;
 
     private volatile boolean ended;
 
@@ -58,14 +62,26 @@ public final class Subscribers {
     }
 
     /** Adds a subscription, which changes wake from here on. */
-    <S extends ConflatedSubscription<?>> S register(S subscription) {
+    synchronized <S extends ConflatedSubscription<?>> S register(S subscription) {
         subscriptions.add(subscription);
-        listFew();
+        onSetChanged();
         return subscription;
     }
 
-    private synchronized void listFew() {
-        few = subscriptions.size() > MAX_INLINE ? null : List.copyOf(subscriptions);
+    private void onSetChanged() {
+        copy = subscriptions.size() > MAX_INLINE ? null : List.copyOf(subscriptions);
+        size = subscriptions.size();
+    }
+
+    private List<ConflatedSubscription<?>> all() {
+        List<ConflatedSubscription<?>> current = copy;
+        return current == null ? copyAll() : current;
+    }
+
+    private synchronized List<ConflatedSubscription<?>> copyAll() {
+        List<ConflatedSubscription<?>> current = List.copyOf(subscriptions);
+        copy = current;
+        return current;
     }
 
     /** Starts a subscription. It has to be registered first, so that it misses no change after its first read. */
@@ -77,10 +93,13 @@ public final class Subscribers {
     }
 
     void remove(ConflatedSubscription<?> subscription) {
-        if (subscriptions.remove(subscription)) {
-            listFew();
-            onRemoved.run();
+        synchronized (this) {
+            if (!subscriptions.remove(subscription)) {
+                return;
+            }
+            onSetChanged();
         }
+        onRemoved.run();
     }
 
     Delivery delivery() {
@@ -88,17 +107,17 @@ public final class Subscribers {
     }
 
     boolean isEmpty() {
-        return subscriptions.isEmpty();
+        return size == 0;
     }
 
     public int size() {
-        return subscriptions.size();
+        return size;
     }
 
     /** Wakes all subscriptions, because the source has changed. */
     public void notifyChanged() {
-        List<ConflatedSubscription<?>> inline = few;
-        if (inline == null) {
+        List<ConflatedSubscription<?>> inline = copy;
+        if (inline == null || inline.size() > MAX_INLINE) {
             wakeTask.request();
             return;
         }
@@ -109,7 +128,7 @@ public final class Subscribers {
 
     /** Wakes all subscriptions on this thread. Returns false, so that it can be the work of a task. */
     boolean wakeAll() {
-        subscriptions.forEach(ConflatedSubscription::wakeIfWaiting);
+        all().forEach(ConflatedSubscription::wakeIfWaiting);
         return false;
     }
 
@@ -118,6 +137,6 @@ public final class Subscribers {
      */
     public void completeStreams() {
         ended = true;
-        subscriptions.forEach(ConflatedSubscription::onSourceComplete);
+        all().forEach(ConflatedSubscription::onSourceComplete);
     }
 }

@@ -91,7 +91,8 @@ final class CounterCleanup implements CellCleanup {
                 .map(writers::whenCaughtUpSince)
                 .orElse(NEVER);
         if (!writers.mayWrite()) {
-            return dueMillis;
+            // An overdue cell stays until another node absorbs it.
+            return Math.max(dueMillis, writers.nowMillis() + writers.settleMillis());
         }
         for (long writer : slotsByWriter.keySet()) {
             long absenceMillis = writers.absenceMillis(writer);
