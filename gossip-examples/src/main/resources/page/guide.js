@@ -56,7 +56,7 @@ const STEPS = [
     button: 'Write prices and switch',
     topic: 'prices',
     result: 'costs',
-    code: 'prices.switchTo(\n  Mode.async(ofSeconds(1)), Scope.CLUSTER)',
+    code: 'prices.switchTo(\n  Mode.async(ofSeconds(1)), Scope.CLUSTER)\n  .subscribe();',
     async act() {
       await act({ do: 'sync', topic: 'prices' });
       await act({ do: 'prices' });

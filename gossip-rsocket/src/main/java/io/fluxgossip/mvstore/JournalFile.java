@@ -73,6 +73,7 @@ final class JournalFile implements AutoCloseable {
      */
     private static final int LARGE_RECORD_BYTES = 8 << 10;
 
+    @SuppressWarnings("ArrayRecordComponent") // MVStore takes the array itself, and records are never compared
     private record Appended(Generation generation, long number, byte[] bytes) {}
 
     private final Path path;
@@ -306,7 +307,7 @@ final class JournalFile implements AutoCloseable {
         // MVStore releases space some commits later, which a large batch or a full disk cannot wait for.
         int releasingCommits = generations.isEmpty() || store.getFileStore().size() < 2 * CHUNK_SLACK_BYTES
                 ? 0
-                : (int) store.getVersionsToKeep() + 3;
+                : store.getVersionsToKeep() + 3;
         for (int i = 0; i < releasingCommits; i++) {
             store.setStoreVersion(store.getStoreVersion());
             commit();

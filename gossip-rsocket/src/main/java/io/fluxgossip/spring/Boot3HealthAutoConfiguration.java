@@ -46,13 +46,13 @@ final class Boot3HealthAutoConfiguration {
     }
 
     static Object indicator(GossipNode node) {
-        Mono<Object> health = Readiness.of(node)
-                .onErrorResume(failure -> Mono.just(new Readiness("DOWN", Map.of("error", failure.toString()))))
+        Mono<Object> health = ProbeResult.of(node)
+                .onErrorResume(failure -> Mono.just(new ProbeResult("DOWN", Map.of("error", failure.toString()))))
                 .map(Boot3HealthAutoConfiguration::healthOf);
         return MethodHandleProxies.asInterfaceInstance(type(INDICATOR), MethodHandles.constant(Mono.class, health));
     }
 
-    private static Object healthOf(Readiness readiness) {
+    private static Object healthOf(ProbeResult readiness) {
         try {
             Class<?> type = type(BUILDER);
             Object builder = type.getConstructor().newInstance();

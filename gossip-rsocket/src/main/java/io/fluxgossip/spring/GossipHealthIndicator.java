@@ -11,11 +11,11 @@ import reactor.core.publisher.Mono;
  */
 final class GossipHealthIndicator extends AbstractReactiveHealthIndicator {
 
-    private final Mono<Readiness> readiness;
+    private final Mono<ProbeResult> readiness;
 
     GossipHealthIndicator(GossipNode node) {
         super("the health of the node cannot be told");
-        this.readiness = Readiness.of(node);
+        this.readiness = ProbeResult.of(node);
     }
 
     @Override

@@ -18,6 +18,7 @@ public final class RecordingFiles extends FilePathWrapper {
     /** A write of bytes at a position; without bytes, a truncation to that length. */
     record Write(long position, ByteBuffer bytes) {}
 
+    /** Follows the calls to a file. */
     interface Listener {
         void beforeWrite(Write write) throws IOException;
 
@@ -62,7 +63,7 @@ public final class RecordingFiles extends FilePathWrapper {
         target.onDisk(Path.of(name));
         return new FileBaseDefault() {
             @Override
-            public int write(ByteBuffer bytes, long position) throws IOException {
+            public synchronized int write(ByteBuffer bytes, long position) throws IOException {
                 target.beforeWrite(new Write(
                         position,
                         ByteBuffer.allocate(bytes.remaining())
@@ -88,7 +89,7 @@ public final class RecordingFiles extends FilePathWrapper {
             }
 
             @Override
-            public int read(ByteBuffer into, long position) throws IOException {
+            public synchronized int read(ByteBuffer into, long position) throws IOException {
                 return file.read(into, position);
             }
 

@@ -165,6 +165,7 @@ class GossipEndpointTest {
                     .block();
             GossipNode node = cluster.node("n2");
             Topic<String, Long> topic = node.topic(stock);
+            node.ready().subscribe();
             cluster.advance(Duration.ofSeconds(5));
             cluster.runByItself();
 

@@ -71,7 +71,7 @@ class GossipHealthTest {
 
     @Test
     void nodeThatHasNotCaughtUpIsOutOfService() {
-        assertThat(new Status(Readiness.statusOf(in(Health.State.UP), false, true)))
+        assertThat(new Status(ProbeResult.statusOf(in(Health.State.UP), false, true)))
                 .isEqualTo(Status.OUT_OF_SERVICE);
     }
 
@@ -79,7 +79,7 @@ class GossipHealthTest {
     @EnumSource
     void readyNodeIsOutOfServiceOnlyWhileJoiningOrLeaving(Health.State state) {
         boolean replaceable = state == Health.State.JOINING || state == Health.State.LEAVING;
-        assertThat(new Status(Readiness.statusOf(in(state), true, true)))
+        assertThat(new Status(ProbeResult.statusOf(in(state), true, true)))
                 .isEqualTo(replaceable ? Status.OUT_OF_SERVICE : Status.UP);
     }
 
@@ -87,6 +87,6 @@ class GossipHealthTest {
     @ParameterizedTest
     @EnumSource(Health.State.class)
     void aNodeThatWasNeverReadyIsOutOfService(Health.State state) {
-        assertThat(new Status(Readiness.statusOf(in(state), false, false))).isEqualTo(Status.OUT_OF_SERVICE);
+        assertThat(new Status(ProbeResult.statusOf(in(state), false, false))).isEqualTo(Status.OUT_OF_SERVICE);
     }
 }

@@ -33,7 +33,7 @@ class MistakesTest {
                             .map(Health::state)
                             .blockFirst(Applications.LIMIT))
                     .isEqualTo(Health.State.UP));
-            log.await("fluxgossip.keys", "set its variable");
+            assertThat(log.count("set its variable")).isOne();
         }
         shop.withPropertyValues("fluxgossip.strict=true")
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("set its variable"));

@@ -97,7 +97,7 @@ final class NodeExchanges implements SimulatedNode.Exchanges {
     private void send(Effect.Ask ask, Pending question, Runnable unanswered) {
         NodeId peer = ask.peer();
         world.observer().sent(node, peer, ask.message());
-        boolean isOpening = MessageTally.isOpening(ask.message());
+        boolean isOpening = UpdateTraffic.isOpening(ask.message());
         if (isOpening) {
             fates.put(peer, drawFate());
         }

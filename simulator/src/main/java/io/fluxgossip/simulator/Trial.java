@@ -38,7 +38,7 @@ final class Trial implements Observer {
     private final int number;
     private final Simulation simulation;
     private final SplittableRandom random;
-    private final MessageTally tally;
+    private final UpdateTraffic tally;
 
     /** The newest entry of each key. A node is up to date for a key when it holds this entry. */
     private final Map<Bytes, Entry> newest = new HashMap<>();
@@ -75,7 +75,7 @@ final class Trial implements Observer {
         this.experiment = experiment;
         this.names = names;
         this.number = number;
-        this.tally = new MessageTally(size);
+        this.tally = new UpdateTraffic(size);
         Experiment.World world = experiment.world();
         this.simulation = new Simulation(seed).tune(this::tuned).observe(this);
         this.random = simulation.randomForScenario();

@@ -24,8 +24,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the invariants of docs/internals/protocol.md after every event, at the node that handled it. It records every write and
- * its time, and so knows what each node should hold.
+ * Checks the invariants of docs/internals/protocol.md after every event, at the node that handled it. It records every
+ * write and its time, and so knows what each node should hold.
  */
 public final class Invariants implements Observer {
 

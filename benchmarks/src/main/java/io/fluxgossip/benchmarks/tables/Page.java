@@ -34,7 +34,10 @@ public record Page(Path path, String before, String generated, String after) {
                 text.substring(end + END.length()));
     }
 
-    /** Returns the path of the picture of this page: {@code docs/internals/convergence.svg} for {@code docs/internals/convergence.md}. */
+    /**
+     * Returns the path of the picture of this page: {@code docs/internals/convergence.svg} for {@code
+     * docs/internals/convergence.md}.
+     */
     public Path picture() {
         String stem = path.getFileName().toString().replaceFirst("\\.[^.]*$", "");
         return path.resolveSibling(stem.toLowerCase(Locale.ROOT) + ".svg");

@@ -35,6 +35,7 @@ class AgedHeapEstimateTest {
     /** An event topic also has a buffer of fixed size, which is not charged. */
     private static final int EVENTS = 5_000;
 
+    /** What is written. */
     enum Kind {
         VALUES,
         EXPIRING,

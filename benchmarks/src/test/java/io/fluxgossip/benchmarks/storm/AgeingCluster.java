@@ -43,6 +43,7 @@ import reactor.core.publisher.Mono;
 /** Two instances that use every feature, and whose live data stays the same while they are replaced in turn. */
 final class AgeingCluster implements AutoCloseable {
 
+    /** What is measured. */
     enum Cost {
         HEAP,
         BYTES_OF_JOIN,

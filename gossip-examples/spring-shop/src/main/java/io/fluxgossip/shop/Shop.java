@@ -58,7 +58,7 @@ class Shop {
                 visitorsByInstance,
                 (set, counts) -> new View(node.id().name(), new TreeMap<>(set), new TreeMap<>(counts)));
         // The renewals end with the views. Merged with them, they would keep the response open during a shutdown.
-return views.takeUntilOther(stay(UUID.randomUUID().toString())).onBackpressureLatest();
+        return views.takeUntilOther(stay(UUID.randomUUID().toString())).onBackpressureLatest();
     }
 
     private Flux<View> stay(String visitor) {

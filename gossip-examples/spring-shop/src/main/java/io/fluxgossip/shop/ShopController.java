@@ -1,7 +1,7 @@
 package io.fluxgossip.shop;
 
-import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -24,7 +24,8 @@ class ShopController {
     }
 
     @GetMapping(path = "/shop", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
-    Flux<ServerSentEvent<Shop.View>> visit() { return Heartbeat.around(shop.visit());
+    Flux<ServerSentEvent<Shop.View>> visit() {
+        return Heartbeat.around(shop.visit());
     }
 
     @PutMapping("/flags/{flag}")

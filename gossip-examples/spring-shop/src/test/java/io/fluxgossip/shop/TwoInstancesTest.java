@@ -87,16 +87,32 @@ class TwoInstancesTest {
         restart(third, last);
     }
 
-    @Test @Tag("long") @DisabledOnOs(OS.WINDOWS) void versionThatCannotReadTheStateFailsItsProbeAndLeavesTheStateWhole() throws IOException { Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
-ShopProcess first = start(null); ShopProcess second = start(first);
-for (int i = 0; i < 10; i++) { assertThat(second.put("/flags/flag" + i + "?everywhere", "true")).isTrue(); }
+    @Test
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void versionThatCannotReadTheStateFailsItsProbeAndLeavesTheStateWhole() throws IOException {
+        Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
+        ShopProcess first = start(null);
+        ShopProcess second = start(first);
+        for (int i = 0; i < 10; i++) {
+            assertThat(second.put("/flags/flag" + i + "?everywhere", "true")).isTrue();
+        }
 
-ShopProcess wrong = new ShopProcess(WrongShop.class, "wrong", folder, first); started.add(wrong);
-await("the reason", () -> wrong.readiness() != 0 && wrong.get("/actuator/gossip").contains("is held back"));
-assertThat(wrong.put("/flags/flag0", "false")).isFalse(); assertThat(wrong.readiness()).isEqualTo(NOT_READY); wrong.terminate();
+        ShopProcess wrong = new ShopProcess(WrongShop.class, "wrong", folder, first);
+        started.add(wrong);
+        await(
+                "the reason",
+                () -> wrong.readiness() != 0 && wrong.get("/actuator/gossip").contains("is held back"));
+        assertThat(wrong.put("/flags/flag0", "false")).isFalse();
+        assertThat(wrong.readiness()).isEqualTo(NOT_READY);
+        wrong.terminate();
 
-assertThat(List.of(first, second)).allSatisfy(old -> { assertThat(old.readiness()).isEqualTo(READY); assertThat(old.view().split(":true", -1)).hasSize(11); assertThat(old.get("/catalog")).contains("Green tea"); }); }
-
+        assertThat(List.of(first, second)).allSatisfy(old -> {
+            assertThat(old.readiness()).isEqualTo(READY);
+            assertThat(old.view().split(":true", -1)).hasSize(11);
+            assertThat(old.get("/catalog")).contains("Green tea");
+        });
+    }
 
     /** Returns the instance that replaces the old one. */
     private ShopProcess deploy(ShopProcess old, ShopProcess other) throws IOException {

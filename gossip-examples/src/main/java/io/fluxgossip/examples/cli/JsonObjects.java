@@ -2,12 +2,14 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.examples.page.Utf8Lines;
 import java.io.BufferedInputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.ArrayList;
@@ -53,7 +55,9 @@ final class JsonObjects {
                     }
                 }
             } catch (JacksonIOException unreadable) {
-                throw unreadable.getCause();
+                throw unreadable.getCause() instanceof CharacterCodingException
+                        ? new CharConversionException("it begins like UTF-16, but is not valid UTF-16")
+                        : unreadable.getCause();
             } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
                 String cause = wrong instanceof JacksonException json ? json.getOriginalMessage() : wrong.getMessage();
                 throw new BadArgumentException(

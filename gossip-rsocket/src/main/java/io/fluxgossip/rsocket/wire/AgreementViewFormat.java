@@ -50,7 +50,7 @@ final class AgreementViewFormat {
             }
         }
         if (all && memberBits.size() > 0) {
-            throw in.malformed("places of holders, where all members are");
+            throw in.malformed("a bit set of members, although the flag for all members is set");
         }
         if (interest > AgreementView.MAX_INTEREST) {
             throw in.malformed("an interest of " + interest + " in holders, limit " + AgreementView.MAX_INTEREST);

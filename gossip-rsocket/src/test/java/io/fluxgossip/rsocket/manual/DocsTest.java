@@ -34,7 +34,7 @@ class DocsTest {
     void theRecipesInTheDocumentationAreCodeThatCompiles() throws IOException {
         List<String> shown = new ArrayList<>();
         for (String page : List.of("security", "durability", "merging-topics", "streams")) {
-            shown.addAll(blocks(Files.readString(ROOT.resolve("docs/" + page + ".md"))));
+            shown.addAll(blocks(Files.readString(ROOT.resolve("docs/reference/" + page + ".md"))));
         }
         List<String> recipes = new ArrayList<>(regions("TlsRecipes", "docs"));
         recipes.addAll(regions("DurableRecipe", "docs"));
@@ -48,7 +48,7 @@ class DocsTest {
     @Test
     void eachLinkBetweenPagesLeadsToAFileAndAHeading() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
-                Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+                Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             for (Path page : Stream.concat(top, docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList()) {
@@ -141,5 +141,59 @@ class DocsTest {
                 .containsAll(docsRegions("ZonesRecipeTest")
                         .map(DocsTest::withoutSpacing)
                         .toList());
+    }
+
+    /** Returns the sources of the published modules, with the parts of concatenated texts joined. */
+    private static String sources() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (String module : List.of("gossip-api", "gossip-rsocket")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module + "/src/main"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    all.append(Files.readString(file).replaceAll("\"\\s+\\+ \"", ""));
+                }
+            }
+        }
+        return all.toString();
+    }
+
+    @Test
+    void eachPageThatTheSourcesNameExists() throws IOException {
+        assertThat(found("(docs/[\\w/-]+\\.md)", sources()))
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(ROOT.resolve(page)).exists());
+    }
+
+    @Test
+    void eachMessageThatTroubleshootingQuotesIsInTheSources() throws IOException {
+        String sources = sources();
+
+        assertThat(found("\n\\| `([^`]+)` \\|", Files.readString(ROOT.resolve("docs/reference/troubleshooting.md"))))
+                .hasSizeGreaterThan(20)
+                .filteredOn(message -> !sources.contains(message))
+                .isEmpty();
+    }
+
+    @Test
+    void indexLinksEachPage() throws IOException {
+        Path docs = ROOT.resolve("docs");
+        try (Stream<Path> files = Files.walk(docs)) {
+            List<String> pages = files.map(
+                            file -> docs.relativize(file).toString().replace('\\', '/'))
+                    .filter(name -> name.endsWith(".md") && name.contains("/"))
+                    .toList();
+            assertThat(found("]\\(([^)]+)\\)", Files.readString(docs.resolve("README.md"))))
+                    .containsExactlyInAnyOrderElementsOf(pages);
+        }
+    }
+
+    @Test
+    void recipesForChangingTypesAreTheCodeThatRunsUnderWrites() throws IOException {
+        String pages = Files.readString(ROOT.resolve("docs/guide/rename-a-field.md"))
+                + Files.readString(ROOT.resolve("docs/guide/move-to-a-new-topic.md"));
+
+        assertThat(regions("ChangingTypesTest", "docs"))
+                .hasSize(6)
+                .map(DocsTest::withoutSpacing)
+                .allMatch(withoutSpacing(pages)::contains);
     }
 }

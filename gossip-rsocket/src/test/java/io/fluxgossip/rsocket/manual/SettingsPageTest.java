@@ -29,7 +29,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds the table of docs/reference/settings.md against the code. {@code GuideExampleTest} checks its Spring properties. */
+/**
+ * Holds the table of docs/reference/settings.md against the code. {@code GuideExampleTest} checks its Spring
+ * properties.
+ */
 class SettingsPageTest {
 
     private static final NodeSpec NODE = NodeSpec.of("cluster", "name");

@@ -94,7 +94,10 @@ enum Kind {
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
             case ANNOUNCE ->
                 new Tell(new Announce(
-                        any.topic(), any.digest(), any.hops(), Announce.Purpose.values()[any.index() % 3]));
+                        any.topic(),
+                        any.digest(),
+                        any.hops(),
+                        List.of(Announce.Purpose.values()).get(any.index() % 3)));
             case PRUNE -> new Tell(new Prune(any.topic(), any.flag()));
             case PING_REQ -> new Tell(new PingReq(any.origin()));
             case INDIRECT_ACK -> new Tell(new IndirectAck(any.origin()));

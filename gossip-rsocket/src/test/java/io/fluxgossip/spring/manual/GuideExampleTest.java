@@ -25,7 +25,7 @@ import reactor.netty.http.client.HttpClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks that docs/reference/spring-boot.md agrees with the code. */
+/** Checks that the pages on Spring Boot agree with the code. */
 class GuideExampleTest {
 
     private static String page = "";
@@ -33,7 +33,9 @@ class GuideExampleTest {
 
     @BeforeAll
     static void readThePage() throws IOException {
-        page = Files.readString(Path.of("../docs/reference/spring-boot.md"));
+        for (String name : List.of("guide/shop", "guide/flags", "guide/caches", "reference/spring-boot")) {
+            page += Files.readString(Path.of("../docs/" + name + ".md"));
+        }
         settings = Files.readString(Path.of("../docs/reference/settings.md"));
     }
 
@@ -48,7 +50,8 @@ class GuideExampleTest {
     @Test
     void codeOnPageMatchesTestedExample() throws IOException {
         String example = Files.readString(Path.of("src/test/java/io/fluxgossip/spring/manual/GuideExample.java"));
-        assertThat(found("```java\n(.*?)```", page)).containsAll(found("// docs begin\n(.*?)// docs end", example));
+        assertThat(String.join(" ", found("```java\n(.*?)```", page)))
+                .contains(found("// docs begin\n(.*?)// docs end", example));
     }
 
     @Test
@@ -95,7 +98,7 @@ class GuideExampleTest {
         String[] ofYaml = yaml.replace("fluxgossip:\n", "")
                 .replace("\n  ", "\nfluxgossip.")
                 .split("\n", -1);
-        List<String> properties = found("`(fluxgossip\\.[a-z]+: \\w+)`", page);
+        List<String> properties = found("\n(fluxgossip\\.[a-z]+: \\w+)\n", page);
         assertThat(properties).containsExactly("fluxgossip.features: flags", "fluxgossip.caches: true");
 
         Applications.web(GuideExample.Topics.class, GuideExample.FlagsController.class)
@@ -120,10 +123,10 @@ class GuideExampleTest {
 
     @Test
     void theSettingsOfTheExampleExist() {
-        List<String> lines = found("```yaml\n[^`]*?fluxgossip:\n(.*?)```", page);
+        List<String> lines = found("```yaml\n[^`]*?fluxgossip:\n(.*?)\n\\w", page);
         assertThat(lines).hasSize(1);
         assertThat(found("([a-z-]+): ", String.join(" ", lines)))
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(setting -> assertThat(settings).contains("| `" + setting + "` |"));
     }
 

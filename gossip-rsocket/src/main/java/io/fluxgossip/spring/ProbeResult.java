@@ -18,13 +18,13 @@ import reactor.core.publisher.Mono;
  *
  * @param status the code of Spring Boot's status
  */
-record Readiness(String status, Map<String, Object> details) {
+record ProbeResult(String status, Map<String, Object> details) {
 
     /** Time that a check waits for the node to become ready. It is shorter than the timeout of a probe. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(500);
 
     /** Checks the node for each subscription. */
-    static Mono<Readiness> of(GossipNode node) {
+    static Mono<ProbeResult> of(GossipNode node) {
         AtomicBoolean wasReady = new AtomicBoolean();
         return Mono.defer(node::ready)
                 .thenReturn(true)
@@ -38,7 +38,7 @@ record Readiness(String status, Map<String, Object> details) {
                     details.put("since", health.since());
                     details.put("reasons", isCatchingUp ? reasonsNotReady(health) : health.reasons());
                     details.put("others", node.currentMembers().size());
-                    return new Readiness(statusOf(health, isReady, wasReady.get()), details);
+                    return new ProbeResult(statusOf(health, isReady, wasReady.get()), details);
                 });
     }
 

@@ -9,7 +9,7 @@ import java.util.function.ToIntFunction;
 
 /** Counts messages and bytes by kind, up to the last message that concerns the updates. */
 @SuppressWarnings("EnumOrdinal") // arrays of longs, not a contract
-final class MessageTally {
+final class UpdateTraffic {
 
     private static final int KINDS = MessageKind.values().length;
 
@@ -28,7 +28,7 @@ final class MessageTally {
     private long lastMicros;
     private boolean begun;
 
-    MessageTally(ToIntFunction<Message> size) {
+    UpdateTraffic(ToIntFunction<Message> size) {
         this.size = size;
     }
 
@@ -84,7 +84,7 @@ final class MessageTally {
 
     /** Returns whether the message is the first request of an exchange. */
     static boolean isOpening(Message.Exchange exchange) {
-        return exchange.requests().stream().allMatch(MessageTally::isOpening);
+        return exchange.requests().stream().allMatch(UpdateTraffic::isOpening);
     }
 
     /** Returns whether a round sends this request before it knows of any difference. */
@@ -103,7 +103,7 @@ final class MessageTally {
             return state.delta().entryCount() + state.beyondGaps().entryCount();
         }
         return message instanceof Message.Answer answer
-                ? answer.responses().stream().mapToInt(MessageTally::entries).sum()
+                ? answer.responses().stream().mapToInt(UpdateTraffic::entries).sum()
                 : 0;
     }
 

@@ -1,0 +1,34 @@
+package io.fluxgossip.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the programs of the guide as they are written, and expects the output that their pages show. */
+@Tag("slow")
+class GuideProgramsTest {
+
+    private static String block(String language, String page) {
+        return page.split("```" + language + "\n", -1)[1].split("```", -1)[0];
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compose-streams", "switch-modes", "converged-state", "singleton", "counters"})
+    void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
+        String page = Files.readString(Build.ROOT.resolve("docs/guide/" + name + ".md"));
+        Path program = Files.writeString(directory.resolve("Example.java"), block("java", page));
+
+        Program.Result result = Program.java("", "-cp", Build.COMMAND_LINE.toString(), program.toString());
+
+        assertThat(result.lines())
+                .filteredOn(line -> !line.contains(" cannot connect to ") && !line.startsWith("Picked up "))
+                .isEqualTo(block("console", page).lines().skip(1).toList());
+        assertThat(result.exit()).isZero();
+    }
+}
