@@ -179,7 +179,7 @@ class OldClusterTest {
     }
 
     @Test
-    void candidateThatEndsWhileMembersForgetEachOtherBlocksNoLaterOne() {
+    void candidateThatEndsWhileAMemberIsPausedAndForgottenBlocksNoLaterOne() {
         try (SimulatedCluster forgetful = SimulatedCluster.of(
                 3, 1, node -> node.detection(Detection.probing().withForgetAfter(ofMinutes(10))))) {
             Disposable job =
@@ -188,11 +188,11 @@ class OldClusterTest {
             Disposable other =
                     forgetful.node("n2").singleton("job").run(stop -> stop).subscribe();
             forgetful.advance(ofSeconds(10));
-            forgetful.partition("n1");
+            forgetful.pause("n2", ofHours(2));
+            forgetful.advance(ofMinutes(1));
             job.dispose();
             forgetful.advance(ofHours(2));
-            assertThat(forgetful.node("n1").fingerprints().block()).isEmpty();
-            forgetful.heal();
+
             forgetful.advance(ofMinutes(20));
             assertThat(forgetful.node("n1").currentMembers()).hasSize(2);
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -69,7 +69,10 @@ public final class Members {
     private volatile boolean hasLocalNodeJoined;
 
     /** The last {@value #MAX_FORGOTTEN_MEMBERS} members that were forgotten after a failure, by address. */
-    private final Map<String, Member> forgotten = Collections.synchronizedMap(new RecentMap<>(MAX_FORGOTTEN_MEMBERS));
+    private final Map<String, Failure> forgotten = Collections.synchronizedMap(new RecentMap<>(MAX_FORGOTTEN_MEMBERS));
+
+    /** @param nanos when the member was declared failed */
+    private record Failure(Member member, long nanos) {}
 
     /**
      * The numbers of the other members in each state. This node is not included.
@@ -159,9 +162,10 @@ public final class Members {
             return;
         }
         states.remove(name);
-        failureNanos.remove(name);
-        if (member.state() == MemberStatus.FAILED) {
-            forgotten.put(member.address(), new Member(member.id(), member.address(), Map.of(), member.state()));
+        Long failedNanos = failureNanos.remove(name);
+        if (failedNanos != null) {
+            Member withoutTags = new Member(member.id(), member.address(), Map.of(), member.state());
+            forgotten.put(member.address(), new Failure(withoutTags, failedNanos));
         }
         census = countMembers();
         incrementRevision();
@@ -175,7 +179,7 @@ public final class Members {
 
     /** Returns the members that were forgotten after a failure, without their tags. */
     public List<Member> forgotten() {
-        return List.copyOf(forgotten.values());
+        return List.copyOf(forgotten.values()).stream().map(Failure::member).toList();
     }
 
     /** Returns the members that are alive or suspected; see {@link GossipNode#currentMembers}. */
@@ -231,13 +235,19 @@ public final class Members {
                 .toList();
     }
 
-    /** Returns the names of the failed members whose failure was declared within this time. */
+    /**
+     * Returns the names of the members that have failed within this time and have not returned, also forgotten ones.
+     */
     public Set<String> failedWithin(Duration time) {
         long nowNanos = timers.now(TimeUnit.NANOSECONDS);
-        return failureNanos.entrySet().stream()
-                .filter(failure -> nowNanos - failure.getValue() <= time.toNanos())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
+        Map<String, Long> nanosByName = new HashMap<>(failureNanos);
+        for (Failure failure : List.copyOf(forgotten.values())) {
+            if (!members.containsKey(failure.member.name())) {
+                nanosByName.put(failure.member.name(), failure.nanos);
+            }
+        }
+        nanosByName.values().removeIf(nanos -> nowNanos - nanos > time.toNanos());
+        return nanosByName.keySet();
     }
 
     /** Returns the latest failures, newest first. Tags are left out, so that each has a bounded size. */

@@ -22,7 +22,7 @@ import reactor.core.Disposables;
  *
  * <p>A member that was cut off may still hold an entry of this node, and would wait for that candidate for ever. So a
  * topic stays open until the members that failed during its use have returned, and have had time to fetch the delete.
- * It also closes when they are forgotten, since they have then dropped the entry.
+ * That includes forgotten members, since one that was paused has not forgotten this node.
  */
 final class WorkTopics {
 
