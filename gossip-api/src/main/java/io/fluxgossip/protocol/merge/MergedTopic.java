@@ -5,12 +5,10 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
-import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
@@ -336,12 +334,11 @@ public final class MergedTopic {
                 || status == WriterPresence.Status.FAILED) {
             return false;
         }
-        HashedWrite last = replica.heldWrites().lastWriteOf(slot.cellKey(writer).longHash());
-        if (last == null) {
+        Bytes cellKey = slot.cellKey(writer);
+        if (lastWriterOf(cellKey) == null) {
             return replica.gcWatermark() > 0; // The delete has been purged.
         }
-        long ageMillis = writers.nowMillis() - (last.version().timestamp() >> Version.COUNTER_BITS);
-        return last.ended() && ageMillis >= writers.forgetMillis();
+        return replica.heldWrites().hasEndedBy(cellKey.longHash(), writers.nowMillis() - writers.forgetMillis());
     }
 
     private @Nullable PendingWrite removingWrite(Slot slot) {

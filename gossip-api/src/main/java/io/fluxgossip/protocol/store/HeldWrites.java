@@ -49,6 +49,12 @@ public final class HeldWrites {
         return last == null ? null : last.version().origin();
     }
 
+    /** Whether the last write to a key has no visible value, and was made no later than this time. */
+    public boolean hasEndedBy(long keyHash, long millis) {
+        HashedWrite last = lastWriteOf(keyHash);
+        return last != null && last.ended() && last.version().millis() <= millis;
+    }
+
     /**
      * Returns whether this write or a newer one to its key is held. If the key has no visible value on the sender, it
      * is enough that the value was dropped here, or that the write is old enough to have been purged.
