@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 import reactor.core.publisher.Flux;
 
 /** The command {@code gossip doctor}, which diagnoses connection problems and prints one line for each finding. */
@@ -37,9 +38,8 @@ final class DoctorCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "${env:GOSSIP_SEEDS}",
             paramLabel = "host:port",
-            converter = Addresses.class,
             description = "Address of a node.")
-    private List<Address> addresses = new ArrayList<>();
+    private List<String> addresses = new ArrayList<>();
 
     @Option(
             names = "--cluster",
@@ -72,7 +72,7 @@ final class DoctorCommand implements Callable<Integer> {
     public Integer call() {
         RSocketGossip visitor = BadArgumentException.check(this::visitor);
         PrintWriter out = spec.commandLine().getOut();
-        List<Diagnosis> diagnoses = BadArgumentException.check(() -> Flux.fromIterable(addresses)
+        List<Diagnosis> diagnoses = BadArgumentException.check(() -> Flux.fromIterable(parsedAddresses())
                 .flatMapSequential(visitor::diagnose)
                 .doOnNext(diagnosis -> print(diagnosis, out))
                 .collectList()
@@ -90,7 +90,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     private RSocketGossip visitor() {
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("host:port or GOSSIP_SEEDS must name a node");
+            throw new IllegalArgumentException("Missing required parameter: 'host:port', or GOSSIP_SEEDS");
         }
         security.completeFrom(System.getenv());
         String asked = name.or(security::certifiedName)
@@ -98,6 +98,15 @@ final class DoctorCommand implements Callable<Integer> {
                 .orElse(NAME);
         return security.guard(RSocketGossip.cluster(cluster).name(asked))
                 .socket(socket -> socket.withConnectTimeout(timeout));
+    }
+
+    /** Picocli would report a wrong value of an optional parameter only as an unmatched argument. */
+    private List<Address> parsedAddresses() {
+        try {
+            return addresses.stream().map(new Addresses()::convert).toList();
+        } catch (TypeConversionException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage(), wrong);
+        }
     }
 
     private void print(Diagnosis diagnosis, PrintWriter out) {

@@ -50,8 +50,8 @@ final class JsonObjects {
                                 OptionalInt.of(parser.currentTokenLocation().getLineNr());
                         values.add(converter.apply(JSON.readValue(parser, ObjectNode.class)));
                         objectLine = OptionalInt.empty();
-                    } else if (token.isScalarValue()) {
-                        throw new IllegalArgumentException("'key' is missing, since it is no JSON object");
+                    } else if (token.isScalarValue() || (token == JsonToken.START_ARRAY && !values.isEmpty())) {
+                        throw new IllegalArgumentException("it is no JSON object");
                     }
                 }
             } catch (JacksonIOException unreadable) {
