@@ -163,6 +163,7 @@ class GossipEndpointTest {
                     .topic(TopicSpec.of("stock", Codec.utf8(), Codec.utf8()))
                     .put("tea", "plenty")
                     .block();
+            cluster.advance(Duration.ofSeconds(1));
             GossipNode node = cluster.node("n2");
             Topic<String, Long> topic = node.topic(stock);
             node.ready().subscribe();

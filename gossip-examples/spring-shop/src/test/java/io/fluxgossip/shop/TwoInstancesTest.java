@@ -70,7 +70,9 @@ class TwoInstancesTest {
     void theImportOfThePageIsThatOfTheShop() throws IOException {
         assertThat(Path.of("src/main/java/io/fluxgossip/shop/Catalog.java"))
                 .content()
-                .containsIgnoringWhitespaces(firstBlock("java"));
+                .containsIgnoringWhitespaces(Files.readString(Path.of("../../docs/reference/singletons.md"))
+                        .split("```java\n", -1)[2]
+                        .split("```", -1)[0]);
     }
 
     /** One test, since each start of a process takes seconds. */
