@@ -20,5 +20,6 @@ module io.fluxgossip.api {
     // for JournalDump, which reads a journal without a node
     exports io.fluxgossip.protocol.store to io.fluxgossip.rsocket;
     // for RealTimer, which ends the pauses between pushes
+    exports io.fluxgossip.node to io.fluxgossip.rsocket;
     exports io.fluxgossip.node.loop to io.fluxgossip.rsocket;
 }
