@@ -328,8 +328,8 @@ public final class PushScheduler {
         sendLacking(link, topic, skipRecent ? topic.missingUpdates().withoutRecent(lacking) : lacking);
     }
 
-    /** An observer may end before it has served a request. */
-    private boolean mayOffer(NodeId peer, OpenTopic topic) {
+    /** Returns whether a peer is offered bulk. An observer pushes it, since it may end before it serves a request. */
+    public boolean mayOffer(NodeId peer, OpenTopic topic) {
         return topic.mayPull()
                 && context.config().pulls()
                 && !context.isObserver()

@@ -354,8 +354,11 @@ public final class ExchangeInitiator {
          * progress.
          */
         private boolean letsPeerFetch(PeerDigest theirs, Digest ahead) {
-            boolean isFetching =
-                    isInitialSync || theirs.size() == 0 || (topic.mayPull() && sync.isFetching(topic.name()));
+            boolean isFetching = isInitialSync
+                    || theirs.size() == 0
+                    || (topic.mayPull()
+                            && sync.isFetching(topic.name())
+                            && !pushScheduler.mayOffer(sync.peer(), topic));
             boolean lacksMany =
                     isFetching && topic.replica().deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER);
             if (isFetching && !lacksMany) {
