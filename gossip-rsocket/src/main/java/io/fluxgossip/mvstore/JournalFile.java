@@ -41,6 +41,9 @@ final class JournalFile implements AutoCloseable {
     /** Space that large batches leave on the disk, since deleting records takes a commit too. */
     private static final long RESERVE_BYTES = 256 << 10;
 
+    /** Space that a commit takes besides its records. */
+    private static final long COMMIT_OVERHEAD_BYTES = 16 << 10;
+
     /** A chunk is released only when all its pages are replaced. Below this use, the remaining pages are moved. */
     private static final int MIN_CHUNK_PERCENT = 95;
 
@@ -89,6 +92,9 @@ final class JournalFile implements AutoCloseable {
     private int unforcedCommits;
     private long unforcedBytes;
     private int commitsSinceCheck;
+
+    /** Size of the generations that have been removed since their space was last released at once. */
+    private long removedBytes;
 
     private JournalFile(Path path, Owner owner, MVStore store) {
         this.path = path;
@@ -213,26 +219,31 @@ final class JournalFile implements AutoCloseable {
         try {
             reopenIfClosed();
             freeInterruptedBatches();
-            boolean isLast = next.state().last();
-            if (!isLast) {
-                checkRoomFor(bytes.length);
+            if (hasRoomFor(bytes.length + (next.state().last() ? COMMIT_OVERHEAD_BYTES : RESERVE_BYTES))) {
+                write(next, bytes, forced);
+                return bytes.length;
             }
-            Generation generation = new Generation(next.topic(), next.generation());
-            add(generation, bytes);
-            if (bytes.length > LARGE_RECORD_BYTES) {
-                add(generation, RecordFormat.spacer(next.topic()));
-            }
-            if (forced || isLast || unforcedBytes >= COMMIT_BYTES) {
-                commit();
-            }
-            if (forced || unforcedBytes >= COMMIT_BYTES || unforcedCommits >= Recovery.MAX_UNFORCED_COMMITS) {
-                force();
-            }
-            return bytes.length;
         } catch (RuntimeException failure) {
             interrupted.add(next.topic());
             uncommitted.removeIf(record -> record.generation.topic().equals(next.topic()));
             throw notWritten(failure);
+        }
+        // The store stays open, since opening it again would read the whole file.
+        interrupted.add(next.topic());
+        throw new StorageException("the journal " + path + " cannot be written: no space left on the device");
+    }
+
+    private void write(Storage.JournalRecord next, byte[] bytes, boolean forced) {
+        Generation generation = new Generation(next.topic(), next.generation());
+        add(generation, bytes);
+        if (bytes.length > LARGE_RECORD_BYTES) {
+            add(generation, RecordFormat.spacer(next.topic()));
+        }
+        if (forced || next.state().last() || unforcedBytes >= COMMIT_BYTES) {
+            commit();
+        }
+        if (forced || unforcedBytes >= COMMIT_BYTES || unforcedCommits >= Recovery.MAX_UNFORCED_COMMITS) {
+            force();
         }
     }
 
@@ -244,12 +255,10 @@ final class JournalFile implements AutoCloseable {
         unforcedBytes += bytes.length;
     }
 
-    private void checkRoomFor(int bytes) {
+    private boolean hasRoomFor(long bytes) {
         FileStore<?> file = store.getFileStore();
         long free = path.toFile().getUsableSpace() + file.size() / 100 * (100 - file.getFillRate());
-        if (free < unforcedBytes + bytes + RESERVE_BYTES && path.toFile().getTotalSpace() > 0) {
-            throw new IllegalStateException("no space left on the device");
-        }
+        return free >= unforcedBytes + bytes || path.toFile().getTotalSpace() == 0;
     }
 
     private void commit() {
@@ -299,16 +308,22 @@ final class JournalFile implements AutoCloseable {
      * A commit is whole or absent, so the records that replace these generations never get lost without the removal.
      */
     private void remove(List<Generation> generations) {
-
         force();
-        generations.forEach(generation -> store.removeMap(generation.mapName()));
+        for (Generation generation : generations) {
+            removedBytes += generation.recordsIn(store).getRootPage().getDiskSpaceUsed(/* approximate= */ true);
+            store.removeMap(generation.mapName());
+        }
         commit();
         force();
-        // MVStore releases space some commits later, which a large batch or a full disk cannot wait for.
-        int releasingCommits = generations.isEmpty() || store.getFileStore().size() < 2 * CHUNK_SLACK_BYTES
-                ? 0
-                : store.getVersionsToKeep() + 3;
-        for (int i = 0; i < releasingCommits; i++) {
+        if (removedBytes >= CHUNK_SLACK_BYTES || (!generations.isEmpty() && !hasRoomFor(FILE_SLACK_BYTES))) {
+            releaseSpace();
+        }
+    }
+
+    /** MVStore releases space some commits after a removal, which a large batch or a full disk cannot wait for. */
+    private void releaseSpace() {
+        removedBytes = 0;
+        for (int i = 0; i < store.getVersionsToKeep() + 3; i++) {
             store.setStoreVersion(store.getStoreVersion());
             commit();
             force();
@@ -340,10 +355,13 @@ final class JournalFile implements AutoCloseable {
      */
     private void freeInterruptedBatches() {
         if (!interrupted.isEmpty()) {
-            remove(interrupted.stream()
+            List<Generation> abandoned = interrupted.stream()
                     .flatMap(topic -> Generation.allOf(store, topic).stream().skip(1))
                     .filter(this::hasNoWholeBatch)
-                    .toList());
+                    .toList();
+            if (!abandoned.isEmpty()) {
+                remove(abandoned);
+            }
             interrupted.clear();
         }
     }

@@ -209,6 +209,8 @@ final class Recovery {
         found.hide(whole, written);
         checkEnd(written, whole, /* wasClosed= */ false);
         if (whole < written) {
+            // What was hidden may have been part of a stored value that looks like a chunk.
+            read(openNewest(path), this::verify);
             LOG.warn(
                     "the last write to the journal {} is incomplete, and is left out; it was probably interrupted",
                     path);

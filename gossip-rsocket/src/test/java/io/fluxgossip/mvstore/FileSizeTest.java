@@ -36,6 +36,7 @@ class FileSizeTest implements RecordingFiles.Listener {
     private long volume = Long.MAX_VALUE;
     private long largest;
     private long written;
+    private int syncs;
 
     @TempDir
     private Path folder = Path.of("replaced");
@@ -51,7 +52,9 @@ class FileSizeTest implements RecordingFiles.Listener {
     }
 
     @Override
-    public void onDisk(Path file) {}
+    public void onDisk(Path file) {
+        syncs++;
+    }
 
     private SimulatedCluster start() {
         Storage storage = new InlineStorage(RecordingFiles.in(folder, this));
@@ -92,6 +95,23 @@ class FileSizeTest implements RecordingFiles.Listener {
         }
 
         assertThat(largest).isLessThan(3L * topicCount * keys * (bytes + 30) + (3 << 20));
+    }
+
+    @Test
+    void rewritesOfManySmallTopicsForceTheFileAboutTwiceForEachWrite() {
+        try (SimulatedCluster cluster = start()) {
+            List<Topic<String, byte[]>> topics = IntStream.range(0, 200)
+                    .mapToObj(i -> cluster.node("n1")
+                            .topic(TopicSpec.of("t" + i, Codec.utf8(), Codec.bytes())
+                                    .durable()))
+                    .toList();
+            for (int i = 0; i < 1_000; i++) {
+                put(topics.get(i % topics.size()), 1, 10_000);
+                cluster.advance(Duration.ofMillis(100));
+            }
+        }
+
+        assertThat(syncs).isLessThan(2_500);
     }
 
     @Test
