@@ -12,6 +12,7 @@ import io.fluxgossip.node.journal.SharedAllowance;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.journal.WatchedJournal;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Members;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
@@ -39,6 +40,9 @@ import reactor.util.Loggers;
 final class DurableTopics {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    /** The subject under which health records the faults of reading. No topic has this name. */
+    private static final String READING = "";
 
     private final SharedAllowance allowance = new SharedAllowance(this::topicCount);
     private final Loop loop;
@@ -68,14 +72,21 @@ final class DurableTopics {
      */
     private final Map<String, Duration> outdated = new TreeMap<>();
 
-    DurableTopics(Loop loop, GossipCore core, HealthMonitor healthMonitor, Meters meters, OpenedJournal contents) {
+    DurableTopics(
+            Loop loop,
+            GossipCore core,
+            HealthMonitor healthMonitor,
+            Meters meters,
+            Members members,
+            OpenedJournal contents) {
         this.loop = loop;
         this.core = core;
         this.healthMonitor = healthMonitor;
         this.meters = meters;
         Storage.Journal opened = contents.journal();
         this.journal = opened == null ? null : new WatchedJournal(opened, loop);
-        this.storedTopics = journal == null ? null : new StoredTopics(loop, journal, contents);
+        this.storedTopics =
+                journal == null ? null : new StoredTopics(loop, journal, contents, () -> members.presentCount() == 0);
     }
 
     /**
@@ -157,7 +168,7 @@ final class DurableTopics {
 
     /** Completes when all writes so far are stored, also if the topic has been closed meanwhile. */
     private Mono<Void> whenStored(String topic) {
-        return Mono.<Void>create(sink -> loop.run(() -> {
+        return Mono.<Void>create(sink -> loop.background().run(() -> {
                     JournalWriter writer = writers.get(topic);
                     JournalWriter.FinalState closedWriter = closedWriters.get(topic);
                     if (writer != null) {
@@ -208,6 +219,9 @@ final class DurableTopics {
                 checkAge(config, content);
             }
             writers.put(config.name(), writer);
+            if (content != null && !content.isWhole()) {
+                reportHealth(config.name(), /* isStored= */ false);
+            }
             meters.register(config.name(), writer);
         }
     }
@@ -280,6 +294,18 @@ final class DurableTopics {
     void flushAll() {
         assert loop.isWithin();
         writers.values().forEach(JournalWriter::writeIfDue);
+    }
+
+    /** Reports to the node's health whether a topic waits in vain for its stored entries. */
+    void checkReading() {
+        if (storedTopics != null) {
+            healthMonitor.setStorageWorking(READING, !storedTopics.isReadingStuck(), /* isOpen= */ true);
+        }
+    }
+
+    /** See {@link StoredTopics#whenStuck}. */
+    Mono<Void> whenStuck(JournalContent content) {
+        return Objects.requireNonNull(storedTopics).whenStuck(content);
     }
 
     /**

@@ -116,7 +116,7 @@ public final class Engine implements Transport.Host {
         this.connections = new Connections(loop, core, members);
         this.waits = new Waits(loop, core);
         this.handovers = new Handovers(loop, waits, joining);
-        this.durableTopics = new DurableTopics(loop, core, healthMonitor, meters, contents);
+        this.durableTopics = new DurableTopics(loop, core, healthMonitor, meters, members, contents);
 
         this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), this::listTopics);
 
@@ -181,6 +181,7 @@ public final class Engine implements Transport.Host {
                 .ifPresent(own -> loop.submitInput(now -> core.setAddress(now, advertisedAddress(own))));
         joining.check(loop.now());
         backlogWatch.check(loop.now());
+        durableTopics.checkReading();
 
         healthMonitor.check(loop.now(), core.localHealth(), clockWatch.isWrong(), core.namesake());
         durableTopics.flushAll();

@@ -219,9 +219,10 @@ public final class LocalTopics {
         if (content == null || content.isLoaded()) {
             loop.submit(() -> openInCore(topic));
         } else {
-            topic.inlet()
-                    .delayCallsUntil(
-                            content.whenLoaded().then(Mono.fromRunnable(() -> loop.submit(() -> openInCore(topic)))));
+            Mono<Void> opening = content.whenLoaded()
+                    .then(Mono.<Void>fromRunnable(() -> loop.submit(() -> openInCore(topic))))
+                    .cache();
+            topic.inlet().delayCallsUntil(opening.or(durableTopics.whenStuck(content)));
         }
     }
 
@@ -266,7 +267,7 @@ public final class LocalTopics {
     private void awaitContent(LocalTopic<?, ?> topic) {
         JournalContent content = topic.journalContent();
         if (content != null && !content.isLoaded()) {
-            loop.awaitIfMayBlock(content.whenLoaded(), Long.MAX_VALUE);
+            loop.awaitIfMayBlock(content.whenLoaded().or(durableTopics.whenStuck(content)), Long.MAX_VALUE);
         }
     }
 

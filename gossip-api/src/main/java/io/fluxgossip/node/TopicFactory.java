@@ -91,7 +91,8 @@ final class TopicFactory {
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
         Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
-        WriteReceipts receipts = new WriteReceipts(loop, core, waits, members, joining, connections, spec.name());
+        WriteReceipts receipts =
+                new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
         replica.setOtherKindListener(foreign::onRefused);
         return new LocalTopic<>(

@@ -9,6 +9,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Fsync;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.storage.Storage;
@@ -126,11 +127,59 @@ class StorageFaultsTest {
         filled(SPEC);
         crashAndRestart(node -> node);
         cluster.advance(Duration.ofMinutes(6));
+        cluster.add("n2");
+        cluster.advance(Duration.ofSeconds(5));
         readings = records -> records.take(1).concatWith(Mono.error(new StorageException("I/O error")));
 
-        writeEnoughForARewrite(cluster.node("n1").topic(SPEC));
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        writeEnoughForARewrite(topic);
 
+        assertThat(topic.get("key0")).startsWith("x");
+        assertThat(state()).isEqualTo(Health.State.DEGRADED);
         assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyCopyThatCannotBeReadIsNotReadyUntilItCan(boolean hangs) {
+        filled(SPEC);
+        crashAndRestart(node -> node);
+        cluster.advance(Duration.ofMinutes(6));
+        readings = records -> hangs
+                ? records.delaySubscription(Duration.ofSeconds(62), cluster.scheduler())
+                : records.take(1).concatWith(Mono.error(new StorageException("I/O error")));
+
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        CompletableFuture<Void> ready = topic.ready().toFuture();
+        CompletableFuture<Version> write = topic.put("early", "v").toFuture();
+        cluster.advance(Duration.ofSeconds(60));
+
+        assertThat(ready).isNotDone();
+        assertThat(write).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(NotReadyException.class);
+        assertThat(state()).isEqualTo(Health.State.DEGRADED);
+
+        readings = UnaryOperator.identity();
+        cluster.advance(Duration.ofSeconds(8));
+        write = topic.put("late", "v").toFuture();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(CompletableFuture.allOf(ready, write)).isCompleted();
+        assertThat(topic.size()).isEqualTo(101);
+        assertThat(state()).isEqualTo(Health.State.UP);
+    }
+
+    @Test
+    void slowDeletionFailsNoWriteThatTheStorageServes() {
+        Topic<String, String> topic = filled(SPEC);
+        deletions = call -> call.delaySubscription(Duration.ofMinutes(5), cluster.scheduler());
+        writeEnoughForARewrite(topic);
+        disk.latency("n1", Duration.ofSeconds(2), cluster.scheduler());
+        cluster.advance(Duration.ofSeconds(40));
+
+        CompletableFuture<Version> write = topic.put("next", "v").toFuture();
+        cluster.advance(Duration.ofSeconds(5));
+
+        assertThat(write).isCompleted();
     }
 
     @ParameterizedTest

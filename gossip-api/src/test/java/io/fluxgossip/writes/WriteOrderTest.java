@@ -11,6 +11,7 @@ import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -148,5 +149,26 @@ class WriteOrderTest {
 
     private static @Nullable String appendIfPresent(@Nullable String old) {
         return old == null ? null : old + "2";
+    }
+
+    @Test
+    void writeThatWaitsForAnUpdateStaysInVirtualTime() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> simulated = cluster.node("n1").topic(TestNodes.SPEC);
+            cluster.runUntil(simulated.ready().toFuture()::isDone);
+            CompletableFuture<Thread> emitter = simulated
+                    .changes(Watch.keys("trigger").updatesOnly())
+                    .next()
+                    .doOnNext(change -> simulated.update("k", old -> "first").subscribe())
+                    .flatMap(change -> simulated.put("k", "second"))
+                    .map(version -> Thread.currentThread())
+                    .contextWrite(GossipNode.INLINE)
+                    .toFuture();
+
+            simulated.put("trigger", "").subscribe();
+            cluster.advance(Duration.ofMillis(1));
+
+            assertThat(emitter).isCompletedWithValue(Thread.currentThread());
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.fluxgossip.node.journal;
 
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.protocol.store.Replica;
@@ -29,6 +30,7 @@ public final class JournalContent {
 
     private final JournalReader reader;
     private final Sinks.Empty<Void> loaded = Sinks.empty();
+    private final OneTimeSignal failedReading = new OneTimeSignal();
     private volatile boolean isLoaded;
     private long highestGeneration;
 
@@ -86,6 +88,11 @@ public final class JournalContent {
         return this;
     }
 
+    /** Returns the signal that reading has failed, and will be tried again after a pause. */
+    OneTimeSignal failedReading() {
+        return failedReading;
+    }
+
     public boolean isLoaded() {
         return isLoaded;
     }
@@ -124,7 +131,7 @@ public final class JournalContent {
     }
 
     /** Returns false if reading has ended with a failure. */
-    boolean isWhole() {
+    public boolean isWhole() {
         return isWhole;
     }
 

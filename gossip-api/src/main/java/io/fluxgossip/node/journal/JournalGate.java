@@ -39,7 +39,8 @@ final class JournalGate {
     /** Completes at once if the gate is open, and on a thread for subscribers when it opens. Safe from any thread. */
     Mono<Void> whenOpen() {
         return isClosed
-                ? Mono.<Void>create(sink -> loop.run(() -> await(sink))).publishOn(loop.delivery())
+                ? Mono.<Void>create(sink -> loop.background().run(() -> await(sink)))
+                        .publishOn(loop.delivery())
                 : Mono.empty();
     }
 
@@ -47,7 +48,7 @@ final class JournalGate {
         assert loop.isWithin();
         if (isClosed) {
             waiting.add(sink);
-            sink.onCancel(() -> loop.run(() -> waiting.remove(sink)));
+            sink.onCancel(() -> loop.background().run(() -> waiting.remove(sink)));
         } else {
             sink.success();
         }

@@ -49,7 +49,7 @@ public final class JournalWriter {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Pause after a failure of the storage. */
-    private static final long RETRY_MILLIS = 5_000;
+    static final long RETRY_MILLIS = 5_000;
 
     /** Number of intervals a journal may lag before writes are slowed down. */
     private static final int MAX_LAG_INTERVALS = 2;
@@ -253,7 +253,7 @@ public final class JournalWriter {
         if (phase == Phase.FINISHED) {
             return;
         }
-        if (failure == null && phase != Phase.IDLE && phase != Phase.SCHEDULED && journal.isHung()) {
+        if (failure == null && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
         totalBytes = journalBytes();
@@ -271,6 +271,13 @@ public final class JournalWriter {
             phase = Phase.SCHEDULED;
             loop.schedule(() -> loop.background().submit(() -> resume(this::writeChanges)), nextWriteMillis - now);
         }
+    }
+
+    /** A storage may serve appends while another of its calls hangs, so the wait of this writer counts too. */
+    private boolean isHeldUpByStorage() {
+        return (phase == Phase.APPENDING || phase == Phase.AWAITING_PREVIOUS_WRITER)
+                && loop.now() - lastAppendMillis >= WatchedJournal.HANG.toMillis()
+                && journal.isHung();
     }
 
     private long journalBytes() {
@@ -473,7 +480,7 @@ public final class JournalWriter {
 
     private void reportHealth() {
         if (phase != Phase.FINISHED) {
-            storageHealthListener.accept(failure == null && undeletedBefore == null);
+            storageHealthListener.accept(failure == null && undeletedBefore == null && mayDelete);
         }
     }
 

@@ -5,7 +5,7 @@ import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.store.JournalCursor;
-import io.fluxgossip.storage.Storage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
+import reactor.util.retry.Retry;
 
 /**
  * The durable topics that are in the node's journal, but are not open: those that were read at the start, and those
@@ -37,8 +39,12 @@ public final class StoredTopics {
     private static final int READ_RETRIES = 2;
 
     private final Loop loop;
-    private final Storage.Journal journal;
+    private final WatchedJournal journal;
+    private final BooleanSupplier isAlone;
     private final Map<String, StoredTopic> topics = new ConcurrentHashMap<>();
+
+    /** The topics that are being read from the disk. */
+    private final Set<JournalContent> loading = ConcurrentHashMap.newKeySet();
 
     /**
      * A topic in the journal that is not open.
@@ -52,12 +58,15 @@ public final class StoredTopics {
 
     /**
      * Takes over the topics that were read when the node started.
+     *
      * @param opened is emptied, so that it does not keep released entries in memory
+     * @param isAlone tests whether there is no other member, from which an unreadable topic could be fetched
      */
-    public StoredTopics(Loop loop, Storage.Journal journal, OpenedJournal opened) {
+    public StoredTopics(Loop loop, WatchedJournal journal, OpenedJournal opened, BooleanSupplier isAlone) {
         Map<String, JournalContent> restored = opened.contentByTopic();
         this.loop = loop;
         this.journal = journal;
+        this.isAlone = isAlone;
         long now = loop.now();
         restored.forEach((topic, content) -> topics.put(topic, new StoredTopic(now, loop.id(), () -> content)));
         restored.clear();
@@ -88,16 +97,47 @@ public final class StoredTopics {
     }
 
     private JournalContent readFromDisk(String topic, NodeId writer) {
-        return new JournalContent(topic, writer)
-                .startLoading(
-                        journal.records(topic).retry(READ_RETRIES),
-                        loop.clockMillis(),
-                        failure -> LOG.warn(
-                                "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
-                                        + " others. Its records stay until the next start: {}",
-                                loop.id().name(),
-                                topic,
-                                GossipException.reasonOf(failure)));
+        JournalContent content = new JournalContent(topic, writer);
+        loading.add(content);
+        content.whenLoaded().subscribe(null, null, () -> loading.remove(content));
+        Retry whileAlone = Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(JournalWriter.RETRY_MILLIS))
+                .scheduler(loop.timers())
+                .filter(failure -> isAlone.getAsBoolean() && !loop.isClosed())
+                .doBeforeRetry(retry -> onUnreadable(content, topic, retry.failure()));
+        return content.startLoading(
+                journal.records(topic).retry(READ_RETRIES).retryWhen(whileAlone),
+                loop.clockMillis(),
+                failure -> LOG.warn(
+                        "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
+                                + " others. Its records stay until the next start: {}",
+                        loop.id().name(),
+                        topic,
+                        GossipException.reasonOf(failure)));
+    }
+
+    private void onUnreadable(JournalContent content, String topic, Throwable failure) {
+        if (!content.failedReading().hasHappened()) {
+            LOG.warn(
+                    "{}: topic '{}' cannot be read from the disk, and is not ready until it can or another member"
+                            + " joins: {}",
+                    loop.id().name(),
+                    topic,
+                    GossipException.reasonOf(failure));
+            content.failedReading().complete();
+        }
+    }
+
+    /** Returns whether a topic that is being opened waits for a storage that fails or hangs. */
+    public boolean isReadingStuck() {
+        return !loading.isEmpty()
+                && (journal.isHung()
+                        || loading.stream()
+                                .anyMatch(content -> content.failedReading().hasHappened()));
+    }
+
+    /** Completes when the reading of a topic has failed and will be tried again, or when the storage hangs. */
+    public Mono<Void> whenStuck(JournalContent content) {
+        return content.failedReading().asMono().or(journal.whenHung());
     }
 
     /** Removes a topic that has been opened, and has taken over its entries. */

@@ -37,10 +37,14 @@ public final class WatchedJournal implements Storage.Journal {
 
     /** Waits for work with this journal, and fails if that hangs. The work then goes on without the caller. */
     public Mono<Void> unlessHung(Mono<Void> work) {
-        Mono<Void> hang = Mono.defer(() -> Mono.delay(Duration.ofSeconds(1), loop.timers())
-                .repeat(() -> !isHung())
-                .then(Mono.error(WatchedJournal::hangError)));
-        return work.cache().or(hang.onErrorResume(RejectedExecutionException.class, noTimers -> Mono.never()));
+        return work.cache().or(whenHung().then(Mono.error(WatchedJournal::hangError)));
+    }
+
+    Mono<Void> whenHung() {
+        return Mono.defer(() -> Mono.delay(Duration.ofSeconds(1), loop.timers())
+                        .repeat(() -> !isHung())
+                        .then())
+                .onErrorResume(RejectedExecutionException.class, noTimers -> Mono.never());
     }
 
     private <T> Flux<T> watched(Supplier<? extends Publisher<T>> call) {

@@ -16,7 +16,11 @@ public final class CallSequence {
         hasBegun = true;
     }
 
-    boolean mayOvertake() {
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    public boolean mayOvertake() {
         return hasBegun && queued.get() == 0;
     }
 

@@ -124,9 +124,9 @@ public final class Delivery implements Scheduler {
         resultThreads.wake();
     }
 
-    /** Runs a task of a stream within the loop, also when the node is closed. */
+    /** Runs a task of a stream within the loop, also when the node is closed. It does not wait for queued calls. */
     public void runInLoop(Runnable task) {
-        loop.run(task);
+        loop.run(SerialLoop.Lane.BACKGROUND, task);
     }
 
     /** Works like {@link #runInLoop}, but runs the task before those that are queued. */
@@ -301,8 +301,14 @@ public final class Delivery implements Scheduler {
         }
     }
 
-    /** Returns the threads for results, even if the application has a scheduler, whose threads may all wait for one. */
+    /**
+     * Returns the threads for results, even if the application has a scheduler, whose threads may all wait for one. A
+     * simulation keeps its scheduler, since virtual time must see all work.
+     */
     public Scheduler resultScheduler() {
+        if (applicationScheduler == timers && !hasThreads(timers)) {
+            return this;
+        }
         return Schedulers.fromExecutor(work -> execute(resultThreads, () -> WaitingCalls.deliverResult(work)));
     }
 
@@ -406,7 +412,7 @@ public final class Delivery implements Scheduler {
 
         private void start() {
             if (place == Place.INLINE && loop.isRunByCurrentThread()) {
-                loop.run(runner);
+                runInLoop(runner);
             } else if (place == Place.INLINE) {
                 run();
             } else if (threads != null) {

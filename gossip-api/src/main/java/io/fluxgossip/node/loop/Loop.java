@@ -266,6 +266,11 @@ public final class Loop {
         return background;
     }
 
+    /** Returns the entrance for work that has to follow all earlier calls of the application. */
+    public Entrance afterCalls() {
+        return afterCalls;
+    }
+
     /** Submits work to one lane of the loop. Each method works like that of {@link Loop} with its name. */
     public final class Entrance {
 

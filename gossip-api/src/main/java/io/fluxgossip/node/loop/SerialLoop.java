@@ -39,7 +39,7 @@ final class SerialLoop {
     enum Lane {
         /** Calls of the application, and all tasks that have to follow its earlier calls. */
         CALLS,
-        /** Connections, their frames, timers and journals. */
+        /** Connections, their frames, timers and journals, and the steps of streams and waits that follow no call. */
         BACKGROUND
     }
 
@@ -52,7 +52,7 @@ final class SerialLoop {
     /** The tasks of {@link Lane#CALLS}, which {@link WaitingCalls} bounds. */
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
-    /** The tasks of {@link Lane#BACKGROUND}, which the backpressure of each connection bounds. */
+    /** The tasks of {@link Lane#BACKGROUND}, of which each connection, stream and wait has few. */
     private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
 
     /** The calls that overtake a long {@link #queue}, so that a flood of one topic does not delay the others. */

@@ -16,7 +16,8 @@ import reactor.core.publisher.Mono;
  *       of results is what frees permits. Other callers get none until the credit is repaid.
  *   <li>A call of a topic that has few calls waiting uses a small reserve, so only the flooded topics are refused.
  *   <li>The caller blocks if its thread may.
- *   <li>While other callers are blocked, the call gets a small credit, so that it does not fail because of them.
+ *   <li>While callers that block keep the permits used up, the call gets a small credit, so that it does not fail
+ *       because of them.
  *   <li>The call fails with an {@link OverloadedException}.
  * </ol>
  */
@@ -72,6 +73,9 @@ public final class WaitingCalls {
     private final Permits free = new Permits();
     private final AtomicInteger freeReserve = new AtomicInteger(RESERVED_PERMITS);
 
+    /** Whether a caller that may block has come near the limit, since half of the permits were last free. */
+    private volatile boolean isFilledByBlockingCaller;
+
     /**
      * Returns the permits that a call needs whose key and value have this size. The result is at most half of all
      * permits, so that even the largest call can acquire them.
@@ -113,8 +117,12 @@ public final class WaitingCalls {
 
         /** Acquires permits. A request for none is never refused or delayed. */
         public Admission acquire(int permits, BooleanSupplier mayBlock) {
-            Admission admission =
-                    permits == 0 || free.tryAcquire(permits) ? Admission.REGULAR : admitAtLimit(permits, mayBlock);
+            Admission admission = Admission.REGULAR;
+            if (permits > 0 && !free.tryAcquire(permits)) {
+                admission = admitAtLimit(permits, mayBlock);
+            } else if (free.availablePermits() < EXTRA_PERMITS && mayBlock.getAsBoolean()) {
+                isFilledByBlockingCaller = true;
+            }
             if (admission != Admission.REFUSED) {
                 held.addAndGet(permits);
             }
@@ -135,12 +143,13 @@ public final class WaitingCalls {
             if (!followsResult && mayBlock.getAsBoolean()) {
                 return await(permits);
             }
-            return free.hasQueuedThreads() && free.tryAcquireOnCredit(permits, RESERVED_PERMITS)
+            return isFilledByBlockingCaller && free.tryAcquireOnCredit(permits, RESERVED_PERMITS)
                     ? Admission.REGULAR
                     : Admission.REFUSED;
         }
 
         private Admission await(int permits) {
+            isFilledByBlockingCaller = true;
             try {
                 free.acquire(permits + EXTRA_PERMITS);
                 free.release(EXTRA_PERMITS);
@@ -158,6 +167,9 @@ public final class WaitingCalls {
                 freeReserve.addAndGet(permits);
             } else {
                 free.release(permits);
+            }
+            if (isFilledByBlockingCaller && free.availablePermits() > MAX_PERMITS / 2) {
+                isFilledByBlockingCaller = false;
             }
         }
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
@@ -26,19 +27,30 @@ public final class Waits {
         this.core = core;
     }
 
-    /** Emits the progress toward a goal within the loop, until it is cancelled. Fails when the node is closed. */
+    /**
+     * Emits the progress toward a goal within the loop, until it is cancelled. It begins after the queued calls of the
+     * application, and fails when the node is closed.
+     */
     public Flux<Effect.Progress> follow(Goal goal) {
+        return follow(goal, loop::afterCalls);
+    }
+
+    /** Works like {@link #follow(Goal)}, but begins through this entrance. */
+    public Flux<Effect.Progress> follow(Goal goal, Supplier<Loop.Entrance> entrance) {
         return Flux.create(
                 sink -> {
                     long call = lastCall.incrementAndGet();
-                    loop.internalCall(() -> begin(call, goal, sink)).subscribe(null, sink::error);
-                    sink.onDispose(() ->
-                            loop.submitInput(now -> sinks.remove(call) == null ? List.of() : core.cancel(now, call)));
+                    entrance.get().internalCall(() -> begin(call, goal, sink)).subscribe(null, sink::error);
+                    sink.onDispose(() -> loop.background()
+                            .submitInput(now -> sinks.remove(call) == null ? List.of() : core.cancel(now, call)));
                 },
                 FluxSink.OverflowStrategy.LATEST);
     }
 
     private boolean begin(long call, Goal goal, FluxSink<Effect.Progress> sink) {
+        if (sink.isCancelled()) {
+            return false; // The cancellation may have overtaken this task.
+        }
         sinks.put(call, sink);
         loop.perform(core.await(loop.now(), call, goal));
         return true;
@@ -46,7 +58,7 @@ public final class Waits {
 
     /** Completes within the loop after a time. */
     public Mono<Void> pause(long millis) {
-        return follow(Goal.pause(millis)).next().then();
+        return follow(Goal.pause(millis), loop::background).next().then();
     }
 
     public void onProgress(Effect.Progress progress) {

@@ -255,6 +255,9 @@ public final class Inlet {
         if (heldBackReason != null) {
             throw new NotReadyException(heldBackReason);
         }
+        if (!sequence.hasBegun()) {
+            throw new NotReadyException("topic '" + topic + "' cannot be read from the disk");
+        }
         return input.call();
     }
 
@@ -287,12 +290,22 @@ public final class Inlet {
         loop.submitInput(now -> isClosed() ? List.of() : input.apply(now));
     }
 
+    /** Runs a task within the loop after the queued calls to this topic, also if the topic or the node is closed. */
+    public void runAfterCalls(Runnable task) {
+        (sequence.mayOvertake() ? loop.background() : loop.afterCalls()).run(task);
+    }
+
+    /** Returns the entrance for work that has to follow only the opening of this topic. */
+    public Loop.Entrance afterOpening() {
+        return sequence.hasBegun() ? loop.background() : loop.afterCalls();
+    }
+
     /** Wraps a call in a Micrometer observation, if the application has configured a registry for them. */
     public <T> Mono<T> observe(String operation, Mono<T> call) {
         return telemetry.observe(operation, topic, call);
     }
 
-    /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read. */
+    /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read or is stuck. */
     public void delayCallsUntil(Mono<Void> opened) {
         opening.close();
         opened.doFinally(end -> opening.open()).subscribe();

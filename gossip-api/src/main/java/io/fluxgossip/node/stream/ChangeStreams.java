@@ -9,7 +9,6 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.codec.EntryCodec;
-import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.stream.PartialLogs.Part;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.RecentMap;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class ChangeStreams<K, V> {
 
     private final Store store;
     private final EntryCodec<K, V> codec;
-    private final Delivery delivery;
+    private final Executor afterWrites;
     private final LogBudget budget;
     private final ChangeLog<Bytes, Entry> allKeys;
     private final PartialLogs partialLogs = new PartialLogs(this::logOf);
@@ -62,13 +62,14 @@ public final class ChangeStreams<K, V> {
     private final Set<Version> droppedVersions =
             Collections.synchronizedSet(Collections.newSetFromMap(new RecentMap<>(MAX_DROPPED_VERSIONS)));
 
-    public ChangeStreams(Store store, EntryCodec<K, V> codec, LogBudget budget) {
+    /** @param afterWrites runs a task within the loop, after the queued writes to the topic */
+    public ChangeStreams(Store store, EntryCodec<K, V> codec, LogBudget budget, Executor afterWrites) {
         this.store = store;
         this.codec = codec;
         this.budget = budget;
-        this.delivery = budget.delivery();
+        this.afterWrites = afterWrites;
         this.allKeys = logOf(store::snapshot);
-        this.valueSubscribers = new SubscribersByKey(delivery);
+        this.valueSubscribers = new SubscribersByKey(budget.delivery());
     }
 
     private ChangeLog<Bytes, Entry> logOf(Supplier<StoreSnapshot<Bytes, Entry>> snapshots) {
@@ -92,7 +93,7 @@ public final class ChangeStreams<K, V> {
     }
 
     private void runWhenOpened(Runnable task) {
-        delivery.runInLoop(() -> {
+        afterWrites.execute(() -> {
             if (untilOpened == null) {
                 task.run();
             } else {
@@ -106,7 +107,7 @@ public final class ChangeStreams<K, V> {
         List<Runnable> waiting = untilOpened;
         untilOpened = null;
         if (waiting != null) {
-            waiting.forEach(delivery::runInLoop);
+            waiting.forEach(budget.delivery()::runInLoop);
             valueSubscribers.notifyAllChanged();
         }
     }
@@ -201,7 +202,7 @@ public final class ChangeStreams<K, V> {
 
     /** Completes all streams, after their subscribers have received the remaining changes. */
     public void completeStreams() {
-        delivery.runInLoop(this::onOpened);
+        afterWrites.execute(this::onOpened);
         allKeys.subscribers().completeStreams();
         partialLogs.completeStreams();
         valueSubscribers.completeStreams();

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,6 +52,7 @@ public final class Moments {
     private static final long TOMBSTONE_MILLIS = 60_000;
 
     private final Loop loop;
+    private final Executor afterWrites;
     private final Store store;
     private final Replica replica;
     private final Subscribers subscribers;
@@ -111,9 +113,15 @@ public final class Moments {
         }
     }
 
-    /** @param store the entries that readers see: the replica, or what is merged from it */
-    public Moments(Loop loop, Store store, Replica replica) {
+    /**
+     * Creates the source of the snapshots of one topic.
+     *
+     * @param afterWrites runs a task within the loop, after the queued writes to the topic
+     * @param store the entries that readers see: the replica, or what is merged from it
+     */
+    public Moments(Loop loop, Executor afterWrites, Store store, Replica replica) {
         this.loop = loop;
+        this.afterWrites = afterWrites;
         this.store = store;
         this.replica = replica;
         this.subscribers = new Subscribers(loop.delivery(), this::releaseIfUnused);
@@ -176,7 +184,7 @@ public final class Moments {
 
     private void requestSnapshot() {
         if (isSnapshotInProgress.compareAndSet(false, true)) {
-            loop.run(() -> {
+            afterWrites.execute(() -> {
                 pendingBuild.set(capture());
                 buildTask.request();
             });
@@ -213,7 +221,7 @@ public final class Moments {
             try {
                 latest = next.get();
             } catch (RuntimeException | Error failure) {
-                loop.run(() -> pendingUpdates = null); // The captured updates are lost.
+                loop.background().run(() -> pendingUpdates = null); // The captured updates are lost.
                 throw failure;
             } finally {
                 isSnapshotInProgress.set(false);

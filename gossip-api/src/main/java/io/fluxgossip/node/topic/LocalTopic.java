@@ -196,9 +196,9 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                 : null;
 
         this.mode = spec.config().mode();
-        this.streams = new ChangeStreams<>(store, codec, logBudget);
-        this.wholeTopic =
-                new WholeTopicReader<>(loop, store, replica, codec, receipts.quorums(), this::mode, views, ready);
+        this.streams = new ChangeStreams<>(store, codec, logBudget, inlet::runAfterCalls);
+        this.wholeTopic = new WholeTopicReader<>(
+                loop, inlet, store, replica, codec, receipts.quorums(), this::mode, views, ready);
         this.modeSubscribers = new Subscribers(loop.delivery());
         this.windowSubscribers = new Subscribers(loop.delivery());
     }

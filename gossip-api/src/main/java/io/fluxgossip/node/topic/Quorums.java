@@ -10,6 +10,7 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.context.WaitStatus;
@@ -48,6 +49,7 @@ public final class Quorums {
 
     private final Loop loop;
     private final Waits waits;
+    private final Inlet inlet;
     private final Members members;
     private final String topic;
 
@@ -56,9 +58,10 @@ public final class Quorums {
     /** The revision of the membership at the last warning about a majority. */
     private final AtomicInteger majorityWarningRevision = new AtomicInteger();
 
-    public Quorums(Loop loop, Waits waits, Members members, String topic) {
+    public Quorums(Loop loop, Waits waits, Inlet inlet, Members members, String topic) {
         this.loop = loop;
         this.waits = waits;
+        this.inlet = inlet;
         this.members = members;
         this.topic = topic;
     }
@@ -79,8 +82,10 @@ public final class Quorums {
                     Set<NodeId> selected = condition.select(members.eligible());
                     Predicate<Object> hasSelectionChanged =
                             signal -> !Objects.equals(selected, condition.select(members.eligible()));
-                    Mono<Effect.Progress> met = waits.follow(Goal.state(topic, inquiry, condition.quorum(), selected)
-                                    .lateAfter(warningMillis))
+                    Mono<Effect.Progress> met = waits.follow(
+                                    Goal.state(topic, inquiry, condition.quorum(), selected)
+                                            .lateAfter(warningMillis),
+                                    inlet::afterOpening)
                             .doOnNext(progress -> warnIfLate(progress, inquiry, ack, startMillis))
                             .filter(progress -> progress.status() == WaitStatus.MET)
                             .next()

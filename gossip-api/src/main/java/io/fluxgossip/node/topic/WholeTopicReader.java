@@ -9,6 +9,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.LazyStates;
 import io.fluxgossip.node.stream.Moment;
 import io.fluxgossip.node.stream.Moments;
@@ -57,6 +58,7 @@ final class WholeTopicReader<K, V> {
      */
     WholeTopicReader(
             Loop loop,
+            Inlet inlet,
             Store store,
             Replica replica,
             EntryCodec<K, V> codec,
@@ -68,7 +70,7 @@ final class WholeTopicReader<K, V> {
         this.ready = ready;
         this.store = store;
         this.codec = codec;
-        this.moments = new Moments(loop, store, replica);
+        this.moments = new Moments(loop, inlet::runAfterCalls, store, replica);
         this.convergedStates = new ConvergedStates(loop, moments, store, quorums, mode);
     }
 

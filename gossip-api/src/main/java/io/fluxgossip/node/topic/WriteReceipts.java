@@ -18,6 +18,7 @@ import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
+import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.WaitStatus;
@@ -46,6 +47,7 @@ public final class WriteReceipts {
     private final Loop loop;
     private final GossipCore core;
     private final Waits waits;
+    private final Inlet inlet;
     private final Members members;
     private final Joining joining;
     private final Connections connections;
@@ -56,6 +58,7 @@ public final class WriteReceipts {
             Loop loop,
             GossipCore core,
             Waits waits,
+            Inlet inlet,
             Members members,
             Joining joining,
             Connections connections,
@@ -63,10 +66,11 @@ public final class WriteReceipts {
         this.loop = loop;
         this.core = core;
         this.waits = waits;
+        this.inlet = inlet;
         this.members = members;
         this.joining = joining;
         this.connections = connections;
-        this.quorums = new Quorums(loop, waits, members, topic);
+        this.quorums = new Quorums(loop, waits, inlet, members, topic);
         this.topic = topic;
     }
 
@@ -76,7 +80,7 @@ public final class WriteReceipts {
 
     /** Emits the version when this node holds the write or a newer one to its key, even if the node is closed. */
     Mono<Version> await(Version version) {
-        return waits.follow(Goal.arrival(topic, version))
+        return waits.follow(Goal.arrival(topic, version), inlet::afterOpening)
                 .next()
                 .then()
                 .onErrorComplete(closed -> core.isOpen(topic) && core.holds(topic, version))
@@ -107,7 +111,7 @@ public final class WriteReceipts {
             return Mono.error(noMemberMatchesError(version, condition));
         }
         Goal goal = Goal.holders(topic, version, condition.quorum(), selected);
-        return waits.follow(goal.lateAfter(startMillis + limitMillis - loop.now()))
+        return waits.follow(goal.lateAfter(startMillis + limitMillis - loop.now()), inlet::afterOpening)
                 .next()
                 .map(progress -> resultOf(version, ack, progress, loop.now() - startMillis))
                 .publishOn(loop.delivery());
@@ -154,9 +158,11 @@ public final class WriteReceipts {
      * the write. While this node does not know all members, it lists the seeds that it has not reached.
      */
     Flux<Explanation> explain(Version version, Duration exchangeInterval) {
-        return waits.follow(Goal.holders(topic, version, Quorum.ALL, null)
-                        .lateAfter(ANSWER_MILLIS)
-                        .withEachChange())
+        return waits.follow(
+                        Goal.holders(topic, version, Quorum.ALL, null)
+                                .lateAfter(ANSWER_MILLIS)
+                                .withEachChange(),
+                        inlet::afterOpening)
                 .skipUntil(progress -> progress.isLate() || haveAllAnswered(progress))
                 .map(progress -> new Explanation(version, holdersOf(progress, exchangeInterval)))
                 .distinctUntilChanged(explanation ->

@@ -62,4 +62,15 @@ class WaitingCallsTest {
 
         WaitingCalls.deliverResult(() -> assertThat(fill(flooded)).isEqualTo(256));
     }
+
+    @Test
+    void callerThatMustNotBlockFindsRoomWhileOneThatMayKeepsThePermitsUsedUp() {
+        IntStream.range(0, 65_536).forEach(call -> flooded.acquire(1, () -> true));
+
+        int onCredit = fill(flooded);
+        flooded.release(65_536 + onCredit, Admission.REGULAR);
+
+        assertThat(onCredit).isEqualTo(4_096);
+        assertThat(fill(flooded)).isEqualTo(65_536);
+    }
 }
