@@ -369,11 +369,6 @@ final class LocalNode implements GossipNode, SharedTopics {
         }
 
         @Override
-        public Set<NodeId> membersLacking(String topic) {
-            return engine.topics().membersLacking(topic);
-        }
-
-        @Override
         public void onEndedWork(String name, TopicSpec<?, ?> topic) {
             engine.meters().unregisterWork(name);
             engine.topics().closeUnused(topic);

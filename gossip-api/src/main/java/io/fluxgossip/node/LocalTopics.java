@@ -393,12 +393,6 @@ public final class LocalTopics {
         return checks.isNodeHeldBack();
     }
 
-    /** See {@link GossipCore#membersLacking}. */
-    Set<NodeId> membersLacking(String topic) {
-        assert loop.isWithin();
-        return core.isOpen(topic) ? core.membersLacking(topic) : Set.of();
-    }
-
     /** Releases the heap budget of all topics and fails the calls that wait for them, because the node is closed. */
     void close() {
         topics.values().forEach(topic -> topic.replica().releaseBudget());

@@ -40,11 +40,9 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,13 +109,6 @@ public final class GossipCore {
                 .filter(open.holders()::holds)
                 .sorted(Comparator.comparing(member -> !parts.links.isConnected(member)))
                 .toList();
-    }
-
-    /** Returns the present members that have said that they do not have a topic open. */
-    public Set<NodeId> membersLacking(String topic) {
-        return parts.peers.all().stream()
-                .filter(member -> !topics.get(topic).holders().mayHold(member))
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns whether no message is being sent, waits to be sent, or awaits an answer. */

@@ -7,17 +7,20 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.simulation.ClusterHooks;
@@ -315,5 +318,65 @@ class OldClusterTest {
         assertThat(young)
                 .allSatisfy(node -> assertThat(node.fingerprints().block())
                         .isEqualTo(first.fingerprints().block()));
+    }
+
+    @Test
+    void crashWhileWorkRunsKeepsNoTopicOrMeterAfterItsEnd() {
+        Disposable job = first.singleton("job").run(stop -> stop).subscribe();
+        cluster.node("n3").singleton("job").run(stop -> stop).subscribe();
+        cluster.advance(ofSeconds(10));
+        cluster.crash("n3");
+        cluster.advance(ofMinutes(10));
+
+        job.dispose();
+        cluster.advance(ofHours(1));
+
+        assertThat(openTopics()).isEmpty();
+        assertThat(meters.find(GossipMeter.WORK_RUNNING).tag("node", "n1").meters())
+                .isEmpty();
+    }
+
+    @Test
+    void valuesOfACrashedOwnerWakeTheNodeOnceForAllTopics() {
+        for (int i = 0; i < 30; i++) {
+            cluster.topics(TopicSpec.of("t" + i, Codec.utf8(), Codec.utf8()))
+                    .get(2)
+                    .put("key", "v", Put.owned())
+                    .block();
+        }
+        long amongThree = timersInAMinute();
+
+        cluster.crash("n3");
+
+        assertThat(timersInAMinute()).isLessThan(amongThree + 60);
+    }
+
+    @Test
+    void additionsCostNoMoreAfter60RestartsThanAfterThree() {
+        long[] young = bytesOfFirstAndFurtherAdditionsAfter(3);
+        long[] old = bytesOfFirstAndFurtherAdditionsAfter(57);
+
+        assertThat(old[0]).isLessThan(young[0] * 3 / 2);
+        assertThat(old[1]).isLessThan(young[1] * 3 / 2);
+    }
+
+    /** Restarts one of the members so often, and measures what all nodes allocate for an addition to 50 counters. */
+    private long[] bytesOfFirstAndFurtherAdditionsAfter(int restarts) {
+        MergingSpec<CounterTopic<String>> spec = TopicSpec.counter("hits", Codec.utf8());
+        long[] bytes = new long[2];
+        for (int i = 0; i < restarts; i++) {
+            leave("n3");
+            cluster.restart("n3");
+            List<CounterTopic<String>> counters = cluster.topics(spec);
+            cluster.advance(ofMinutes(2));
+            for (int round = 0; round < bytes.length; round++) {
+                bytes[round] = Allocations.of(() -> {
+                    IntStream.range(0, 50)
+                            .forEach(key -> counters.get(2).add("k" + key, 1).block());
+                    cluster.advance(Duration.ofMillis(10));
+                });
+            }
+        }
+        return bytes;
     }
 }

@@ -22,14 +22,16 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -235,19 +237,18 @@ public final class Members {
                 .toList();
     }
 
-    /**
-     * Returns the names of the members that have failed within this time and have not returned, also forgotten ones.
-     */
-    public Set<String> failedWithin(Duration time) {
+    /** Returns the members that have failed within this time and have not returned, also forgotten ones. */
+    public Set<NodeId> failedWithin(Duration time) {
         long nowNanos = timers.now(TimeUnit.NANOSECONDS);
-        Map<String, Long> nanosByName = new HashMap<>(failureNanos);
-        for (Failure failure : List.copyOf(forgotten.values())) {
-            if (!members.containsKey(failure.member.name())) {
-                nanosByName.put(failure.member.name(), failure.nanos);
-            }
-        }
-        nanosByName.values().removeIf(nanos -> nowNanos - nanos > time.toNanos());
-        return nanosByName.keySet();
+        Stream<Failure> known = failureNanos.entrySet().stream()
+                .flatMap(failure -> Stream.ofNullable(members.get(failure.getKey()))
+                        .map(member -> new Failure(member, failure.getValue())));
+        Stream<Failure> unknown =
+                List.copyOf(forgotten.values()).stream().filter(failure -> !members.containsKey(failure.member.name()));
+        return Stream.concat(known, unknown)
+                .filter(failure -> nowNanos - failure.nanos <= time.toNanos())
+                .map(failure -> failure.member.id())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the latest failures, newest first. Tags are left out, so that each has a bounded size. */

@@ -60,7 +60,7 @@ final class Candidate<K, V> {
     private final Loop loop;
     final WorkSettings settings;
     private final Topic<String, Candidacy> topic;
-    private final String id;
+    final String id;
     private final Coordination coordination;
     private final Jobs<K, V> jobs;
     private final Delivery.Task task;

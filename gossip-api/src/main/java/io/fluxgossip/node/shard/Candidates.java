@@ -58,9 +58,6 @@ public final class Candidates {
         /** Whether the node is strict, and has found that it cannot read a topic. */
         boolean isHeldBack();
 
-        /** Returns the present members that do not have a topic open. Is called within the loop. */
-        Set<NodeId> membersLacking(String topic);
-
         /** Completes when the selected topics are ready. */
         Mono<Void> whenReady(Predicate<String> topics);
 
@@ -83,7 +80,7 @@ public final class Candidates {
                 loop,
                 members,
                 name -> node.topic(Candidacy.topicOf(name)),
-                name -> host.membersLacking(Candidacy.TOPIC_PREFIX + name),
+                id -> running.stream().anyMatch(candidate -> candidate.id.equals(id)),
                 this::forget);
         this.members = members;
         this.host = host;

@@ -1,30 +1,41 @@
 package io.fluxgossip.node.shard;
 
+import io.fluxgossip.Change;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Member;
 import io.fluxgossip.Topic;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.protocol.context.SetMultimap;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Keeps the topic of a singleton or of shards open while it has subscribers, and closes it 50 minutes after the last
  * one. Safe for any thread.
  *
- * <p>A member that was cut off may still hold an entry of this node, and would wait for that candidate for ever. So a
- * topic stays open until the members that failed during its use have returned, and have had time to fetch the delete.
- * That includes forgotten members, since one that was paused has not forgotten this node.
+ * <p>A member that was cut off or paused may still hold an entry of this node, and would wait for that candidate for
+ * ever. So when a member returns that failed during the use of a topic, this node opens the topic again, and removes
+ * its ended candidates once more.
  */
 final class WorkTopics {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Time after the last subscription by which each member has the delete, or has been declared failed. */
     private static final Duration SETTLE_TIME = Duration.ofMinutes(5);
@@ -35,9 +46,14 @@ final class WorkTopics {
     private final Loop loop;
     private final Members members;
     private final Function<String, Topic<String, Candidacy>> open;
-    private final Function<String, Set<NodeId>> membersLacking;
+    private final Predicate<String> isRunning;
     private final Consumer<String> close;
     private final Map<String, Use> uses = new HashMap<>();
+
+    /** For each failed member, the work whose topics were in use when it failed. Belongs to the loop. */
+    private final SetMultimap<NodeId, String> missedByMember = new SetMultimap<>();
+
+    private final Disposable.Swap watchOfMembers = Disposables.swap();
 
     /** The use of one topic since it was opened; guarded by the enclosing object. */
     private static final class Use {
@@ -56,17 +72,22 @@ final class WorkTopics {
         }
     }
 
-    /** @param close closes the topic of the work with this name at once, within the loop */
+    /**
+     * Creates the topics of one node.
+     *
+     * @param isRunning tests whether this node has a candidate with this id
+     * @param close closes the topic of the work with this name at once, within the loop
+     */
     WorkTopics(
             Loop loop,
             Members members,
             Function<String, Topic<String, Candidacy>> open,
-            Function<String, Set<NodeId>> membersLacking,
+            Predicate<String> isRunning,
             Consumer<String> close) {
-        this.membersLacking = membersLacking;
         this.loop = loop;
         this.members = members;
         this.open = open;
+        this.isRunning = isRunning;
         this.close = close;
     }
 
@@ -89,26 +110,58 @@ final class WorkTopics {
         Use use = Objects.requireNonNull(uses.get(name));
         use.subscribers--;
         if (use.subscribers == 0) {
-            ifUnusedAfter(Duration.ofMillis(1), use, () -> settle(use));
+            ifUnusedAfter(SETTLE_TIME, use, () -> settle(use));
         }
     }
 
+    /** Notes the members that may have missed the end of a candidate, and closes the topic later. */
     private void settle(Use use) {
-        Set<NodeId> unconcerned = membersLacking.apply(use.name);
-        ifUnusedAfter(SETTLE_TIME, use, () -> {
-            Set<String> failed = new HashSet<>(failedDuring(use));
-            unconcerned.forEach(member -> failed.remove(member.name()));
-            awaitReturn(use, failed);
-        });
+        boolean wasWaiting = !missedByMember.isEmpty();
+        for (NodeId member : members.failedWithin(Duration.ofMillis(loop.now() - use.sinceMillis))) {
+            missedByMember.add(member, use.name);
+        }
+        if (!wasWaiting && !missedByMember.isEmpty()) {
+            watchOfMembers.update(members.revisions().subscribe(revision -> loop.submit(this::checkMissedMembers)));
+        }
+        ifUnusedAfter(LINGER_TIME, use, () -> close(use));
     }
 
-    private Set<String> failedDuring(Use use) {
-        return members.failedWithin(Duration.ofMillis(loop.now() - use.sinceMillis));
+    /** A member is awaited until it returns or restarts, or this node gives up its address. */
+    private void checkMissedMembers() {
+        Set<NodeId> failed = members.failedWithin(Duration.ofNanos(Long.MAX_VALUE));
+        Set<String> due = new LinkedHashSet<>();
+        for (NodeId member : List.copyOf(missedByMember.keys())) {
+            if (!failed.contains(member)) {
+                Set<String> names = missedByMember.removeAll(member);
+                if (members.present().stream().map(Member::id).anyMatch(member::equals)) {
+                    due.addAll(names);
+                }
+            }
+        }
+        if (missedByMember.isEmpty()) {
+            watchOfMembers.update(Disposables.disposed());
+        }
+        due.forEach(this::removeEndedCandidates);
     }
 
-    private void awaitReturn(Use use, Set<String> failed) {
-        boolean haveAllReturned = Collections.disjoint(failed, failedDuring(use));
-        ifUnusedAfter(LINGER_TIME, use, haveAllReturned ? () -> close(use) : () -> awaitReturn(use, failed));
+    /** Removes the entries of ended candidates that arrive within the time in which a returned member is compared. */
+    private void removeEndedCandidates(String name) {
+        Flux.using(
+                        () -> acquire(name),
+                        topic -> topic.changes()
+                                .take(SETTLE_TIME, loop.timers())
+                                .mapNotNull(this::endedCandidateIn)
+                                .concatMap(topic::remove),
+                        topic -> release(name))
+                .subscribe(null, failure -> LOG.debug("ended candidates of '" + name + "' are not removed", failure));
+    }
+
+    private @Nullable String endedCandidateIn(Change<String, Candidacy> change) {
+        return change instanceof Change.Put<String, Candidacy> put
+                        && put.value().member().equals(loop.id().name())
+                        && !isRunning.test(put.key())
+                ? put.key()
+                : null;
     }
 
     private void close(Use use) {

@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
@@ -51,8 +52,8 @@ final class OwnedEntries {
     /** The keys whose values may have to be hidden, shown or expired. */
     private final Deque<Bytes> dueKeys = new ArrayDeque<>();
 
-    /** When absent owners are checked next; {@code Long.MAX_VALUE} if no check is scheduled. */
-    private long reviewMillis = Long.MAX_VALUE;
+    /** Checks the absent owners. */
+    private final Agenda.Task review;
 
     /** The keys that one run of a node owns, and whether that node was present at the last change of the members. */
     private static final class Owner {
@@ -69,6 +70,7 @@ final class OwnedEntries {
         this.topic = topic;
         this.replica = replica;
         this.peers = peers;
+        this.review = context.garbageCollection().task(this::reviewAbsentOwners);
     }
 
     /** Updates the keys of owners after an entry was added, replaced or removed. */
@@ -134,16 +136,30 @@ final class OwnedEntries {
 
     /**
      * Schedules a check of an absent owner, unless an earlier one is scheduled. Peers may report that the owner has
-     * left or been absent for longer, and the heap may fill up, so the delay is limited.
+     * left or been absent for longer, and the heap may fill up, so the delay is limited. All topics check at the
+     * same moments, so that they wake the node once.
      */
     private void armEnd(NodeId ownerId, Owner owner) {
         if (!owner.isPresent) {
-            long delay = Math.max(1, Math.min(millisUntilForgotten(ownerId), REVIEW_MILLIS));
-            if (context.nowMillis() + delay < reviewMillis) {
-                reviewMillis = context.nowMillis() + delay;
-                context.arm(Timer.of(Timer.Kind.EXPIRY, topic), delay);
+            long untilReview = REVIEW_MILLIS - Math.floorMod(context.nowMillis(), REVIEW_MILLIS);
+            long untilForgotten = millisUntilForgotten(ownerId);
+            boolean isForgottenFirst = untilForgotten > 0 && untilForgotten < untilReview;
+            review.runAt(context.nowMillis() + (isForgottenFirst ? untilForgotten : untilReview));
+            if (untilForgotten == 0) {
+                context.arm(Timer.of(Timer.Kind.EXPIRY, topic), 1);
             }
         }
+    }
+
+    private void reviewAbsentOwners() {
+        owners.forEach(this::armEnd);
+        if (owners.entrySet().stream().anyMatch(owner -> mustExpire(owner.getKey(), owner.getValue()))) {
+            context.arm(Timer.of(Timer.Kind.EXPIRY, topic), 1);
+        }
+    }
+
+    void close() {
+        review.cancel();
     }
 
     private long millisUntilForgotten(NodeId ownerId) {
@@ -185,10 +201,6 @@ final class OwnedEntries {
                     dueKeys.addAll(owner.keys);
                 }
             });
-        }
-        if (reviewMillis <= context.nowMillis()) {
-            reviewMillis = Long.MAX_VALUE;
-            owners.forEach(this::armEnd);
         }
         List<Update> updates = new ArrayList<>();
         while (updates.size() < MAX_PER_BATCH && !dueKeys.isEmpty()) {

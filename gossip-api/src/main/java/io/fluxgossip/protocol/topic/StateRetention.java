@@ -142,5 +142,6 @@ final class StateRetention implements Retention {
     @Override
     public void close() {
         tombstones.close();
+        owned.close();
     }
 }
