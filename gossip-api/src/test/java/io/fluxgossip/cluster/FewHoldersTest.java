@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -237,6 +238,32 @@ class FewHoldersTest {
             cluster.restart("n2").topic(spec);
 
             assertThat(cluster.runUntilConverged()).isLessThan(Duration.ofMinutes(1));
+        }
+    }
+
+    @Test
+    void closedRoomsCostALaterSharedTopicNoConnections() {
+        try (SimulatedCluster cluster = largeCluster()) {
+            for (int round = 0; round < 6; round++) {
+                String prefix = "room" + round + "-";
+                List<Topic<String, String>> rooms = cluster.nodes().stream()
+                        .flatMap(node -> IntStream.range(0, 3)
+                                .mapToObj(
+                                        i -> node.topic(spec(prefix + node.id().name() + "-" + i))))
+                        .toList();
+                rooms.forEach(room -> room.ready().then(room.leave()).subscribe());
+                cluster.advance(Duration.ofSeconds(3));
+            }
+            cluster.advance(Duration.ofSeconds(70));
+            LongSupplier dials = () -> cluster.nodes().stream()
+                    .mapToLong(node -> cluster.counts(node.id().name()).dials())
+                    .sum();
+            long before = dials.getAsLong();
+
+            cluster.topics(spec("shared"));
+            cluster.advance(Duration.ofSeconds(5));
+
+            assertThat(dials.getAsLong() - before).isLessThan(20);
         }
     }
 }

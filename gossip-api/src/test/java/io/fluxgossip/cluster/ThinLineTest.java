@@ -116,9 +116,16 @@ class ThinLineTest {
 
     /** Writes so many keys in turn, at a multiple of what the line carries, and one more key ten times a second. */
     private void write(Topic<String, byte[]> topic, int keys, double load, int seconds) {
+        write(List.of(topic), keys, load, seconds);
+    }
+
+    /** The writers take turns, and the first one writes the busiest key. */
+    private void write(List<Topic<String, byte[]>> writers, int keys, double load, int seconds) {
+        Topic<String, byte[]> topic = writers.get(0);
         for (int tenth = 0; tenth < 10 * seconds; tenth++) {
             for (int i = 0; i < load * VALUES_PER_SECOND / 10; i++) {
-                topic.put(
+                writers.get(writes % writers.size())
+                        .put(
                                 "key" + writes++ % keys,
                                 ByteBuffer.allocate(1_000).putInt(writes).array())
                         .subscribe();
@@ -330,5 +337,73 @@ class ThinLineTest {
         Collections.sort(delays);
         assertThat(delays).hasSize(12_000);
         assertThat(delays.get(12_000 * 99 / 100)).isLessThan(700);
+    }
+
+    @Test
+    void backlogOfManyWritersGoesAsFastAsThatOfOne() {
+        start(24, spec("t", "sync"));
+        List<Topic<String, byte[]>> writers = cluster.topics(spec("t", "sync"));
+        List<String> near =
+                cluster.nodes().stream().map(node -> node.id().name()).toList();
+        Topic<String, byte[]> far = settledFar(spec("t", "sync"));
+        write(writers, Integer.MAX_VALUE, 0.65, 5);
+        cluster.cutSilently(near, List.of("far"));
+        write(writers, Integer.MAX_VALUE, 0.65, 5);
+        cluster.heal();
+
+        write(writers, Integer.MAX_VALUE, 0.65, 20);
+
+        assertThat(far.size()).isGreaterThan(writes - VALUES_PER_SECOND / 2);
+    }
+
+    @Test
+    void joinerBecomesReadyWhileSeveralWritersOverloadItsLine() {
+        start(5, spec("t", "sync"));
+        List<Topic<String, byte[]>> writers = cluster.topics(spec("t", "sync"));
+        write(writers, 441, 3, 2);
+
+        CompletableFuture<Void> ready = joinFar(spec("t", "sync")).ready().toFuture();
+        write(writers, 441, 3, 35);
+
+        assertThat(ready).isCompleted();
+    }
+
+    @Test
+    void membersFetchFromEachOtherWhatAWriterBehindTheLineHasSentOnce() {
+        start(11, spec("t", "async"));
+        List<Topic<String, byte[]>> near = cluster.topics(spec("t", "async"));
+        Topic<String, byte[]> far = settledFar(spec("t", "async"));
+
+        putAll(far, "key", 10 * VALUES_PER_SECOND);
+
+        // A copy for each member would take 110 s.
+        assertThat(cluster.runUntil(() -> near.stream().allMatch(topic -> topic.size() == far.size())))
+                .isLessThan(Duration.ofSeconds(40));
+    }
+
+    @Test
+    void joinerDoesNotPollManyMembersWhileItsLineIsFull() {
+        start(59, spec("t", "sync"));
+        cluster.topics(spec("t", "sync")).forEach(writer -> putAll(writer, "key" + writes++ + "-", 35));
+        cluster.advance(Duration.ofSeconds(70));
+
+        Topic<String, byte[]> far = joinFar(spec("t", "sync"));
+
+        assertThat(cluster.runUntil(far.ready().toFuture()::isDone)).isLessThan(Duration.ofSeconds(15));
+    }
+
+    @Test
+    void asyncBulkIsOfferedInEachRoundAlsoAfterAStream() {
+        Topic<String, byte[]> writer = start(1, spec("t", "async"));
+        Topic<String, byte[]> other = cluster.add("other").topic(spec("t", "async"));
+        int lags = 0;
+        for (int tenth = 0; tenth < 600; tenth++) {
+            putAll(writer, "key" + tenth + "-", 60);
+            cluster.advance(Duration.ofMillis(100));
+            lags += writer.size() - other.size();
+        }
+
+        // With an exchange of each node in each second, a value waits a third of a second on average.
+        assertThat(lags / 600).isLessThan(60 * 4);
     }
 }

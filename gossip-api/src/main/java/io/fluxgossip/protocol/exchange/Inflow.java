@@ -1,6 +1,5 @@
 package io.fluxgossip.protocol.exchange;
 
-import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.context.SparseSet;
@@ -40,6 +39,9 @@ final class Inflow {
 
     /** The histories that pushes of the peer have extended, and may go on extending. */
     final Set<HistoryId> pushed = new SparseSet<>();
+
+    /** The histories whose last pushes began beyond what this node knew. Further ones will not fill that gap. */
+    private final Set<HistoryId> pushedBeyondGap = new SparseSet<>();
 
     private final Map<HistoryId, Query> queries = new SparseMap<>();
 
@@ -91,9 +93,22 @@ final class Inflow {
         measuredBytes += bytes;
     }
 
+    /** Records a pushed segment. The caller adds its history to {@link #pushed} if the segment extends it. */
+    void onPushOf(HistoryId history, boolean leavesGap) {
+        pushed.remove(history);
+        if (leavesGap) {
+            pushedBeyondGap.add(history);
+        } else {
+            pushedBeyondGap.remove(history);
+        }
+    }
+
     /** Returns whether a push of a history that has had none yet may be arriving, or waiting behind other pushes. */
-    boolean mayPush(NodeId origin) {
-        return hasPushed ? sync.peer().equals(origin.life()) : isInMessage && !sync.isFetchingEntries();
+    boolean mayPush(HistoryId history) {
+        if (!hasPushed) {
+            return isInMessage && !sync.isFetchingEntries();
+        }
+        return sync.peer().equals(history.origin().life()) && !pushedBeyondGap.contains(history);
     }
 
     /** Returns whether the line is slow, and seems to be delivering writes to a topic from before that time. */
@@ -122,6 +137,7 @@ final class Inflow {
     /** Records that the peer has no further push of a history, or that its topic is closed. */
     void forget(Predicate<HistoryId> which) {
         pushed.removeIf(which);
+        pushedBeyondGap.removeIf(which);
         queries.keySet().removeIf(which);
     }
 

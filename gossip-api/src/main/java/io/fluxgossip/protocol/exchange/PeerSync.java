@@ -373,6 +373,11 @@ public final class PeerSync implements Conversation {
         return isAwaitingAnswer() ? context.nowMillis() - sentMillis : 0;
     }
 
+    /** Returns whether the last exchange, or the one in progress, has taken longer than this. */
+    boolean isSlowerThan(long millis) {
+        return Math.max(lastRoundTripMillis, roundTripMillis()) > millis;
+    }
+
     /** Returns the time after which a request to this peer is probably lost, unless bytes are arriving. */
     long usualAnswerMillis() {
         return Math.max(roundTrips.timeoutMillis(), Math.min(MIN_TIMEOUT_MILLIS, lastRoundTripMillis * 3 / 2));
@@ -684,6 +689,8 @@ public final class PeerSync implements Conversation {
             PeerSync gapSource = isAwaitingAnswer() ? randomIdlePeer().orElse(this) : this;
             gaps().check(gapSource.gaps());
             gapSource.sendNextRequest();
+        } else if (!requestsEntries()) {
+            gaps().check(gaps()); // On a busy line some comparison is nearly always in progress.
         }
         sendNextRequest();
         boolean isWorkLeft = gaps().hasUnrequested()

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rounds {
 
+    /** Round trip beyond which the jitter of rounds no longer moves them out of the way of probes. */
+    private static final long SLOW_ROUND_TRIP_MILLIS = 100;
+
     private final CoreContext context;
     private final Topics topics;
     private final PeerSelection selection;
@@ -93,8 +96,8 @@ public final class Rounds {
         PeerSync sync = peer == null ? null : syncs.with(peer);
         if (sync == null || sync.isAwaitingAnswer()) {
             context.count(Counter.ROUNDS_SKIPPED, 1);
-            if (sync != null && sync.requests().isEmpty()) {
-                sync.probe(); // Replaces the next probe, which on a slow line would displace the next round too.
+            if (sync != null && sync.requests().isEmpty() && sync.isSlowerThan(SLOW_ROUND_TRIP_MILLIS)) {
+                sync.probe(); // Replaces the next probe, which would displace the next round too.
             }
         } else if (sync.phase() == PeerSync.Phase.CONNECTING) {
             sync.deferRound(intervalMillis);

@@ -57,6 +57,9 @@ public final class Sources {
     /** An answer that takes less time than this, beyond the round trip, never shows that a peer is slow. */
     static final long NOTICEABLE_MILLIS = 50;
 
+    /** Duration of a fetch from which the next one would overlap it, so that even an origin is spared. */
+    private static final long CONGESTED_MILLIS = 750;
+
     /** Time for which a peer is remembered as slow. */
     private static final long SLOW_PEER_MILLIS = 60_000;
 
@@ -64,6 +67,9 @@ public final class Sources {
     private static final long FAST_PEERS_MILLIS = 5_000;
 
     private static final int MAX_DELIVERIES = 256;
+
+    /** If more connections are busy, the bottleneck is this node's own line, to which a trial would only add. */
+    private static final int MAX_INFLOWS_FOR_TRIAL = 2;
 
     private final CoreContext context;
     private final KnownNodes nodes;
@@ -84,8 +90,12 @@ public final class Sources {
     /** The last answer with bulk that has brought each of the most recent histories. */
     private final Map<HistoryId, Delivery> deliveries = new RecentMap<>(MAX_DELIVERIES);
 
-    /** An answer with bulk: its speed in bytes per millisecond, and the time until which that counts. */
-    record Delivery(double speed, long untilMillis) {}
+    /**
+     * An answer with bulk: its speed in bytes per millisecond, and the time until which that counts.
+     *
+     * @param isCongested whether the answer, or the stream after it, has taken {@link #CONGESTED_MILLIS} or longer
+     */
+    record Delivery(double speed, boolean isCongested, long untilMillis) {}
 
     /** A comparison of the present source with another peer. */
     private record Trial(Inflow source, double speedOfSource, PeerSync challenger, String topic, long startMillis) {}
@@ -222,6 +232,11 @@ public final class Sources {
 
     void onPiece(PeerSync sync, Message.State piece) {
         onEntries(sync, piece.topic(), piece.delta(), WireSize.state(piece), /* isPush= */ false);
+        Delivery slow = sync.slowDelivery();
+        long startMillis = context.nowMillis() - CONGESTED_MILLIS;
+        if (slow != null && sync.streams().topicsStreamedSince(startMillis).anyMatch(piece.topic()::equals)) {
+            sync.setSlowDelivery(new Delivery(slow.speed, /* isCongested= */ true, slow.untilMillis));
+        }
     }
 
     /** Records the entries of an answer. Bulk shows how fast the peer is. */
@@ -233,8 +248,11 @@ public final class Sources {
         }
         long now = context.nowMillis();
         double speed = (double) bytes / Math.max(1, sync.transferMillis());
+        boolean isCongested = sync.transferMillis() >= CONGESTED_MILLIS;
         sync.setSlowDelivery(
-                sync.transferMillis() < NOTICEABLE_MILLIS ? null : new Delivery(speed, now + SLOW_PEER_MILLIS));
+                sync.transferMillis() < NOTICEABLE_MILLIS
+                        ? null
+                        : new Delivery(speed, isCongested, now + SLOW_PEER_MILLIS));
         for (Run run : delta.runs()) {
             HistoryId history = new HistoryId(topic, run.origin());
             Delivery previous = deliveries.get(history);
@@ -245,12 +263,15 @@ public final class Sources {
                 busy(sync).onTrialLost(now);
             }
             if (!hasFasterSource(history, sync)) {
-                deliveries.put(history, new Delivery(speed, now + FAST_PEERS_MILLIS));
+                deliveries.put(history, new Delivery(speed, isCongested, now + FAST_PEERS_MILLIS));
             }
         }
     }
 
-    /** Returns whether a peer would only pass a history on, and a much faster one has just delivered some of it. */
+    /**
+     * Returns whether a much faster peer has just delivered some of a history. That counts against its origin only if
+     * that is congested: one member then goes on fetching from the origin, and the others from that member.
+     */
     private boolean hasFasterSource(HistoryId history, PeerSync sync) {
         Delivery slow = sync.slowDelivery();
         Delivery fast = slow == null ? null : deliveries.get(history);
@@ -258,7 +279,7 @@ public final class Sources {
                 && fast != null
                 && context.nowMillis() < Math.min(slow.untilMillis, fast.untilMillis)
                 && fast.speed > MUCH_FASTER * slow.speed
-                && !sync.peer().equals(history.origin().life());
+                && (slow.isCongested || !sync.peer().equals(history.origin().life()));
     }
 
     /** Returns whether a request for a history to this peer has to wait. */
@@ -288,7 +309,7 @@ public final class Sources {
         for (Run run : delta.runs()) {
             HistoryId history = new HistoryId(topic.name(), run.origin());
             long known = topic.replica().knownUpTo(run.origin());
-            inflow.pushed.remove(history);
+            inflow.onPushOf(history, /* leavesGap= */ run.after() > known);
             if (run.after() == known) {
                 inflow.pushed.add(history);
             } else if (run.after() < known && bytes >= PushQueue.BULK_BYTES) {
@@ -348,7 +369,8 @@ public final class Sources {
             return known;
         }
         return inflows().stream()
-                .filter(inflow -> inflow.mayPush(origin) && !inflow.isSlow(context.nowMillis()))
+                .filter(inflow ->
+                        inflow.mayPush(new HistoryId(topic.name(), origin)) && !inflow.isSlow(context.nowMillis()))
                 .filter(inflow -> !topic.holders().lacks(inflow.sync.peer())
                         && nodes.capabilitiesOf(inflow.sync.peer()).offers())
                 .findFirst()
@@ -409,7 +431,7 @@ public final class Sources {
      * requests them from the challenger, whose digest has just arrived.
      */
     boolean tryTrial(OpenTopic topic, Digest behind, PeerSync challenger) {
-        if (inflows.isEmpty() || behind.isEmpty()) {
+        if (inflows.isEmpty() || behind.isEmpty() || inflows().size() > MAX_INFLOWS_FOR_TRIAL) {
             return false;
         }
         PeerSync streaming = fetched.get(topic.name());

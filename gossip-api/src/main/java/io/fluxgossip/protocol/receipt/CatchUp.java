@@ -57,7 +57,7 @@ abstract class CatchUp implements PeerState.Listener {
     final Roster roster;
     final long startMillis;
 
-    private final WriteTransfer transfer;
+    final WriteTransfer transfer;
     private final Poll keys;
     private final Map<NodeId, Peer> peers = new TreeMap<>();
     private long progressMillis;
@@ -72,6 +72,11 @@ abstract class CatchUp implements PeerState.Listener {
         replica = topic.replica();
         startMillis = wait.now();
         waits.listeners.add(this);
+    }
+
+    /** Returns whether no entries can be transferred between this node and a peer. */
+    boolean isLeftOut(NodeId peer) {
+        return !topic.mayRead(peer);
     }
 
     /** Returns whether an exchange has compared the right state. */
@@ -91,6 +96,9 @@ abstract class CatchUp implements PeerState.Listener {
 
     /** Returns the time after which a peer that is still behind is asked again. */
     abstract long pauseMillis(int earlierAnswers);
+
+    /** Returns whether entries are arriving, so that another digest would only take a share of the line. */
+    abstract boolean isAdvancingAnyway(PeerState state);
 
     @Override
     public final void onPeerState(NodeId id, PeerState state) {
@@ -138,7 +146,9 @@ abstract class CatchUp implements PeerState.Listener {
         Peer peer = Objects.requireNonNull(peers.get(id));
         if (peer.phase == Phase.UNKNOWN || peer.phase == Phase.BEHIND) {
             if (wait.now() >= peer.askMillis) {
-                transfer.compare(id, topic);
+                if (peer.phase == Phase.UNKNOWN || !isAdvancingAnyway(Objects.requireNonNull(peer.state))) {
+                    transfer.compare(id, topic);
+                }
                 peer.askMillis = wait.now() + RETRY_MILLIS;
             }
             wait.wakeAt(peer.askMillis);
@@ -147,7 +157,7 @@ abstract class CatchUp implements PeerState.Listener {
 
     private Phase nextPhase(NodeId id, Peer peer, boolean mayAsk) {
         PeerState state = peer.state;
-        if (peer.phase == Phase.DONE || !topic.mayRead(id)) {
+        if (peer.phase == Phase.DONE || isLeftOut(id)) {
             return Phase.DONE;
         }
         if (state == null) {

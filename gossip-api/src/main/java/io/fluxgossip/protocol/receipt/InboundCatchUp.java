@@ -12,6 +12,8 @@ import java.util.OptionalLong;
 /** The {@link CatchUp} in which this node receives what its peers held after the start, for {@link Readiness}. */
 final class InboundCatchUp extends CatchUp {
 
+    private static final long RETRY_MILLIS_IN_TRANSFER = 15_000;
+
     InboundCatchUp(Wait wait, TopicWaits waits, Roster roster, WriteTransfer transfer, Poll keys) {
         super(wait, waits, roster, transfer, keys);
     }
@@ -22,6 +24,11 @@ final class InboundCatchUp extends CatchUp {
         if (mayAsk) {
             waits.awaitChange(wait.wake);
         }
+    }
+
+    @Override
+    boolean isLeftOut(NodeId peer) {
+        return super.isLeftOut(peer) || topic.hasEventsAt(peer);
     }
 
     /** Only a fingerprint shows that this node has refused entries. */
@@ -72,6 +79,12 @@ final class InboundCatchUp extends CatchUp {
     @Override
     long pauseMillis(int earlierAnswers) {
         return RETRY_MILLIS;
+    }
+
+    /** A peer is still asked now and then, since what is arriving may not be what it holds. */
+    @Override
+    boolean isAdvancingAnyway(PeerState state) {
+        return transfer.isReceiving(topic) && wait.now() - state.askedMillis() < RETRY_MILLIS_IN_TRANSFER;
     }
 
     /** Returns when a present peer was last asked whose digest is still not covered; empty if there is none. */

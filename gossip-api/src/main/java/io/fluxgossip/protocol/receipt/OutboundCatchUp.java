@@ -98,4 +98,9 @@ final class OutboundCatchUp extends CatchUp {
                 .filter(entry -> entry.timestamp() > digest.watermark(entry.origin()))
                 .count());
     }
+
+    @Override
+    boolean isAdvancingAnyway(PeerState state) {
+        return false;
+    }
 }

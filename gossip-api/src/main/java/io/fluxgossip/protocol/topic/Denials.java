@@ -2,18 +2,26 @@ package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Remembers to which nodes this one has said that it does not have a topic open, so that it can take that back when it
  * opens the topic. Each node has a Bloom filter of one word, so closed topics leave nothing else behind. A false match
- * only costs a question.
+ * costs a question. Those words fill up after some hundred topics, so a larger filter has the topics of all denials.
  */
 public final class Denials {
 
+    /** Size of the filter of all topics. After 10,000 topics, about one in twenty other names matches. */
+    private static final int TOPIC_BITS = 1 << 16;
+
+    private static final int BITS_PER_TOPIC = 3;
+
     private final Map<NodeId, Long> filters = new LinkedHashMap<>();
+    private final BitSet topics = new BitSet(0);
 
     private final Predicate<NodeId> isKnown;
 
@@ -26,16 +34,25 @@ public final class Denials {
     public void add(NodeId node, String topic) {
         if (isKnown.test(node)) {
             filters.merge(node, bitOf(topic), (earlier, bit) -> earlier | bit);
+            positionsOf(topic).forEach(topics::set);
         }
     }
 
     public boolean mayContain(NodeId node, String topic) {
         Long filter = filters.get(node);
-        return filter != null && (filter & bitOf(topic)) != 0;
+        return filter != null
+                && (filter & bitOf(topic)) != 0
+                && positionsOf(topic).allMatch(topics::get);
     }
 
     public void forgetDeparted() {
         filters.keySet().removeIf(isKnown.negate());
+    }
+
+    private static IntStream positionsOf(String topic) {
+        long hash = Hashing.hash(topic);
+        return IntStream.rangeClosed(1, BITS_PER_TOPIC)
+                .map(part -> (int) (hash >>> (Short.SIZE * part)) & (TOPIC_BITS - 1));
     }
 
     private static long bitOf(String topic) {

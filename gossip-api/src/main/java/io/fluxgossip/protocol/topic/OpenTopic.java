@@ -17,6 +17,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.event.EventKey;
 import io.fluxgossip.protocol.event.KeptEvents;
@@ -30,6 +31,7 @@ import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,9 @@ public final class OpenTopic {
     private final Peers peers;
 
     private final Holders holders;
+
+    /** The present members whose events were refused. */
+    private final Set<NodeId> publishers = new SparseSet<>();
 
     private final TopicConfig config;
     private final Replica replica;
@@ -182,6 +187,7 @@ public final class OpenTopic {
         holders.onMembersChanged();
         replica.onMembersChanged(peers.arrived(), peers.departed());
         replica.capacity().setPeerCount(peers.size());
+        peers.departed().forEach(publishers::remove);
         commitIfAny(retention.onMembersChanged());
     }
 
@@ -197,6 +203,9 @@ public final class OpenTopic {
     public Run withLeasesChecked(Run run) {
         if (!replica.holdsEvents() && run.entries().stream().anyMatch(EventKey::isEvent)) {
             replica.reportOtherKind(run.origin());
+            if (peers.isPresent(run.origin())) {
+                publishers.add(run.origin().life());
+            }
             context.add(new Effect.Refused(
                     run.origin().life(),
                     "events of " + run.origin() + " in topic '" + name()
@@ -204,6 +213,11 @@ public final class OpenTopic {
             return new Run(run.origin(), run.after(), run.upTo(), List.of());
         }
         return isOriginAbsent(run.origin()) ? run.orphaned() : run;
+    }
+
+    /** Whether a member has opened this topic of state as events, so that none of its entries can be held here. */
+    public boolean hasEventsAt(NodeId member) {
+        return publishers.contains(member);
     }
 
     /** Whether a peer may receive entries of this topic. */
@@ -237,6 +251,7 @@ public final class OpenTopic {
         }
         if (!isOpen) {
             agreement.onClosedAtPeer(peer);
+            publishers.remove(peer);
         } else if (hadItClosed && !peers.observers().contains(peer)) {
             retention.onOpenedAtMember();
         }
