@@ -337,4 +337,30 @@ class WrongDeploymentTest {
 
         assertThat(becomesReady(node)).isEqualTo(isReady);
     }
+
+    @Test
+    void memberThatPublishesEventsToATopicOfValuesKeepsNoNewcomerUnready() {
+        fill(20, 0);
+        start("wrong", false).topic(EVENTS).publish("event").subscribe();
+        cluster.advance(ofSeconds(5));
+
+        GossipNode good = start("good", true);
+        Topic<String, String> topic = good.topic(TEXTS);
+
+        assertThat(becomesReady(good)).isTrue();
+        assertThat(topic.size()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, n1", "n1, n2"})
+    void pauseOfTheHoldersAdmitsNoNodeOfAnotherKind(String one, String other) {
+        fill(0, 0);
+        GossipNode wrong = start("wrong", true);
+        wrong.topic(COUNTS);
+        assertThat(becomesReady(wrong)).isFalse();
+
+        Stream.of(one, other).distinct().forEach(name -> cluster.pause(name, ofSeconds(7)));
+
+        assertThat(becomesReady(wrong)).isFalse();
+    }
 }

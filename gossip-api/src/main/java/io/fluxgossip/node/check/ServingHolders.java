@@ -26,7 +26,7 @@ final class ServingHolders {
     private final Map<NodeId, Mono<TopicSurvey.Answer>> answers = new ConcurrentHashMap<>();
 
     /** @param kind null if the member has not answered, or its version cannot; it is then assumed to be ready */
-    record Holder(String name, TopicInfo.@Nullable Kind kind) {}
+    record Holder(String name, TopicInfo.@Nullable Kind kind, boolean isSilent) {}
 
     ServingHolders(Loop loop, Members members, TopicSurvey survey) {
         this.loop = loop;
@@ -55,11 +55,11 @@ final class ServingHolders {
         MemberTopics report = answer.report();
         String name = report.member().name();
         if (report.status() != MemberTopics.Status.REPORTED) {
-            return Optional.of(new Holder(name, null));
+            return Optional.of(new Holder(name, null, report.status() == MemberTopics.Status.NO_ANSWER));
         }
         return report.topics().stream()
                 .filter(info -> info.name().equals(topic) && !answer.notReady().contains(topic))
-                .map(info -> new Holder(name, info.kind()))
+                .map(info -> new Holder(name, info.kind(), /* isSilent= */ false))
                 .findFirst();
     }
 }

@@ -57,8 +57,13 @@ final class TopicCheck {
         CLOSED
     }
 
-    /** @param fault empty if there is none */
-    private record Verdict(String fault, boolean isUnreadable, boolean holdsBack) {}
+    /**
+     * The result of one check.
+     *
+     * @param fault empty if there is none
+     * @param lacksAnswers whether the kind of the topic is unknown because its holders are silent
+     */
+    private record Verdict(String fault, boolean isUnreadable, boolean holdsBack, boolean lacksAnswers) {}
 
     private final TopicChecks node;
     private final Loop loop;
@@ -121,8 +126,10 @@ final class TopicCheck {
         if (phase != Phase.CLOSED) {
             hasChanged = false;
             List<NodeId> holders = phase == Phase.ON_TRIAL ? node.core.holders(topic.name()) : List.of();
-            sample().flatMap(sample -> servingAmong(holders, sample).map(serving -> judge(sample, serving)))
-                    .onErrorReturn(new Verdict("", false, false))
+            boolean wasHeldBack = topic.inlet().isHeldBack();
+            sample().flatMap(
+                            sample -> servingAmong(holders, sample, wasHeldBack).map(serving -> judge(sample, serving)))
+                    .onErrorReturn(new Verdict("", false, false, false))
                     .subscribe(verdict -> loop.submit(() -> apply(verdict)));
         }
     }
@@ -138,7 +145,7 @@ final class TopicCheck {
     }
 
     /** Asks until a member is found that serves with the same kind of topic. */
-    private Mono<List<Holder>> servingAmong(List<NodeId> holders, Sample sample) {
+    private Mono<List<Holder>> servingAmong(List<NodeId> holders, Sample sample, boolean wasHeldBack) {
         if (holders.isEmpty()) {
             return Mono.just(List.of());
         }
@@ -147,9 +154,8 @@ final class TopicCheck {
             return serving.takeUntil(holder -> holder.kind() == topic.kind() || holder.kind() == null)
                     .collectList();
         }
-        return serving.takeUntil(holder -> holder.kind() == topic.kind())
-                .take(ASKING_LIMIT, loop.timers())
-                .collectList();
+        Flux<Holder> asked = serving.takeUntil(holder -> holder.kind() == topic.kind());
+        return (wasHeldBack ? asked : asked.take(ASKING_LIMIT, loop.timers())).collectList();
     }
 
     /** Unreadable events are no reason: they may be meant for other members, and no state is lost with them. */
@@ -177,7 +183,8 @@ final class TopicCheck {
         boolean isUseless = (hasUnreadableState(sample) && sample.isMostlyUnreadableWithOwn())
                 || (topic.size() == 0 && topic.foreignEntries().heldCount() > 0);
         boolean isWrong = isKindConfirmed ? hasUnreadableState(sample) : otherKind.isPresent() || cannotRead(sample);
-        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty());
+        boolean lacksAnswers = !isKindConfirmed && !isWrong && serving.stream().anyMatch(Holder::isSilent);
+        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty(), lacksAnswers);
     }
 
     private String describeForeign(String writer) {
@@ -191,6 +198,10 @@ final class TopicCheck {
             return;
         }
         isUnreadable = verdict.isUnreadable;
+        if (topic.inlet().isHeldBack() && verdict.lacksAnswers && node.mayHoldBack()) {
+            checkIn(SHORT_PAUSE_MILLIS);
+            return;
+        }
         if (phase == Phase.ON_TRIAL && verdict.holdsBack && node.mayHoldBack()) {
             String reason = "topic '" + topic.name() + "' is held back: " + verdict.fault + REMEDY;
             holdBack(reason);
