@@ -6,6 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The event topic of a node whose version has event topics. It is loaded only then. */
 final class EventMember {
@@ -32,6 +33,10 @@ final class EventMember {
 
     void publish(String event) {
         topic.publish(event).subscribe();
+    }
+
+    CompletableFuture<Void> whenReady() {
+        return topic.ready().toFuture();
     }
 
     Set<String> received() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,11 @@ public final class LibraryMember implements Member {
     @Override
     public boolean hasReceived(Set<String> some) {
         return events == null || events.received().containsAll(some);
+    }
+
+    @Override
+    public CompletableFuture<Void> whenReadyForEvents() {
+        return events == null ? CompletableFuture.completedFuture(null) : events.whenReady();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.fluxgossip.compatibility.mixed;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** A running node of some version, as the storm uses it. */
 public interface Member {
@@ -21,6 +22,9 @@ public interface Member {
 
     /** Whether the node has received these events, or has no event topics. */
     boolean hasReceived(Set<String> events);
+
+    /** Completes when the topic of events is ready; at once if the node has no event topics. */
+    CompletableFuture<Void> whenReadyForEvents();
 
     /** The values of the plain topic. */
     Map<String, String> values();

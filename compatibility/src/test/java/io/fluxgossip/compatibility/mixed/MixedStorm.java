@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -97,6 +98,7 @@ final class MixedStorm {
 
     /** Checks that an event reaches all nodes that support events, also through nodes that do not. */
     private void checkEvents(List<String> violations) {
+        awaitReadinessOfBaselines(violations);
         Set<String> last = new HashSet<>();
         runs.forEach((name, nodeRun) -> {
             if (!nodeRun.isReleased()) {
@@ -110,6 +112,21 @@ final class MixedStorm {
                 violations.add(name + " has not received all of " + last);
             }
         });
+    }
+
+    /** In {@code 87228bc}, {@code ready()} "completes when this node receives each event that any member sends". */
+    private void awaitReadinessOfBaselines(List<String> violations) {
+        CompletableFuture<Void> ready = CompletableFuture.allOf(runs.values().stream()
+                .filter(NodeRun::isReleased)
+                .map(nodeRun -> nodeRun.member().whenReadyForEvents())
+                .toArray(CompletableFuture<?>[]::new));
+        for (Duration waited = Duration.ZERO; !ready.isDone(); waited = waited.plus(STEP)) {
+            if (waited.compareTo(EVENTS) > 0) {
+                violations.add("a baseline is not ready for events after " + EVENTS);
+                return;
+            }
+            time.advanceTimeBy(STEP);
+        }
     }
 
     private void start(String name, boolean isReleased) {
