@@ -2,8 +2,10 @@ package io.fluxgossip.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.MemberEvent;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
@@ -12,6 +14,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +74,21 @@ class SilentConnectionsTest {
 
                 assertThat(topics).as("after an outage of %d s", seconds).allMatch(topic -> topic.containsKey("flag"));
             }
+        }
+    }
+
+    @Test
+    void connectionIsReplacedWhenOnlyARelayGetsAnAnswer() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(20, 1)) {
+            Topic<String, String> topic = cluster.topics(SPEC).get(0);
+            cluster.advance(Duration.ofSeconds(20));
+            Access.parts(cluster, ClusterHooks.class).dropConnections("n1", "n2");
+            Put confirmed = Put.heldBy(Ack.all(), Duration.ofSeconds(10));
+            cluster.runUntil(topic.put("first", "on", confirmed).toFuture()::isDone);
+            cluster.advance(Duration.ofMillis(50));
+
+            assertThat(cluster.runUntil(topic.put("second", "on", confirmed).toFuture()::isDone))
+                    .isLessThan(Duration.ofMillis(100));
         }
     }
 }

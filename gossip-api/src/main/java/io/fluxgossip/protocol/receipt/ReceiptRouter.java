@@ -106,6 +106,7 @@ final class ReceiptRouter {
         private Receipt receipt = Receipt.NO_ANSWER;
 
         private int attempts;
+        private final long startMillis = context.nowMillis();
         private final NodeId member;
         private final OpenTopic topic;
         private final Consumer<ReceiptAnswer> onAnswer;
@@ -144,6 +145,10 @@ final class ReceiptRouter {
 
         private void receive(NodeId peer, ReceiptAnswer answer) {
             nodes.baselines().onReceiptAnswer(peer, member, answer);
+            if (answer.relayed() && prefersDirect) {
+                // The member is up, so each further question would lose the same time on a silent connection.
+                links.renewIfSilent(member, startMillis);
+            }
             if (answer.relayed() || peer.equals(member)) {
                 receipt = answer.receipt();
                 onAnswer.accept(answer);
