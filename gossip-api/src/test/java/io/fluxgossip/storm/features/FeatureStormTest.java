@@ -58,7 +58,7 @@ class FeatureStormTest {
                 Feature.PARTITIONS,
                 Feature.LEAVES,
                 Feature.SHORT_RETENTION);
-        for (long seed = 1; seed <= 12; seed++) {
+        for (long seed = 1; seed <= 48; seed++) {
             Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
             assertThat(Storm.run(plan, Storm.Phase.IDLE, line -> {}))
                     .as("seed %d", seed)
