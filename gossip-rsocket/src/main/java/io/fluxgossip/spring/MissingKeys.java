@@ -13,7 +13,7 @@ final class MissingKeys {
     static final String PROPERTY = "fluxgossip.keys";
 
     /** A placeholder of Spring or of Kubernetes. Both leave one that they cannot resolve as it is. */
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}|\\$\\([\\w.-]+\\)");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}\\s]+}|\\$\\([\\w.-]+\\)");
 
     private MissingKeys() {}
 

@@ -19,6 +19,7 @@ class MistakesTest {
             strings = {
                 "${EMPTY}",
                 "${UNSET:}",
+                "${secrets/gossip/cluster-key}",
                 "${SHOP_GOSSIP_KEY}",
                 "$(SHOP_GOSSIP_KEY)",
                 "a key of sixteen bytes,${NEXT_GOSSIP_KEY}"

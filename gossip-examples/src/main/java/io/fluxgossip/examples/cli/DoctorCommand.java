@@ -96,14 +96,23 @@ final class DoctorCommand implements Callable<Integer> {
         String asked = name.or(security::certifiedName)
                 .map(one -> one.startsWith("*") ? NAME + one.substring(1) : one)
                 .orElse(NAME);
-        return security.guard(RSocketGossip.cluster(cluster).name(asked))
+        return security.guard(RSocketGossip.cluster(clusterName()).name(asked))
                 .socket(socket -> socket.withConnectTimeout(timeout));
+    }
+
+    /** An empty variable counts as one that is not set. */
+    private String clusterName() {
+        boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption("--cluster");
+        return cluster.isEmpty() && !isGiven ? "gossip" : cluster;
     }
 
     /** Picocli would report a wrong value of an optional parameter only as an unmatched argument. */
     private List<Address> parsedAddresses() {
         try {
-            return addresses.stream().map(new Addresses()::convert).toList();
+            return addresses.stream()
+                    .map(String::strip)
+                    .map(new Addresses()::convert)
+                    .toList();
         } catch (TypeConversionException wrong) {
             throw new IllegalArgumentException(wrong.getMessage(), wrong);
         }

@@ -24,7 +24,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads JSON objects in UTF-8 or UTF-16: one on each line, indented over several lines, or in an array. */
+/** Reads JSON objects in UTF-8 or UTF-16: one on each line, indented over several lines, or in arrays. */
 final class JsonObjects {
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -43,14 +43,17 @@ final class JsonObjects {
         List<T> values = new ArrayList<>();
         try (JsonParser parser = JSON.createParser(textOf(in))) {
             OptionalInt objectLine = OptionalInt.empty();
+            boolean isAfterBareObject = false;
             try {
                 for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                     if (token == JsonToken.START_OBJECT) {
                         objectLine =
                                 OptionalInt.of(parser.currentTokenLocation().getLineNr());
+                        isAfterBareObject =
+                                parser.streamReadContext().getParent().inRoot();
                         values.add(converter.apply(JSON.readValue(parser, ObjectNode.class)));
                         objectLine = OptionalInt.empty();
-                    } else if (token.isScalarValue() || (token == JsonToken.START_ARRAY && !values.isEmpty())) {
+                    } else if (token.isScalarValue() || (token == JsonToken.START_ARRAY && isAfterBareObject)) {
                         throw new IllegalArgumentException("it is no JSON object");
                     }
                 }

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -274,11 +276,12 @@ class DoctorTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"shop, shop", "'', gossip"})
     @Tag("slow")
-    void variablesOfTheOtherCommandsApply() throws IOException, InterruptedException {
+    void variablesOfTheOtherCommandsApply(String variable, String cluster) throws IOException, InterruptedException {
         String key = "a key of sixteen bytes";
-        nodes.add(RSocketGossip.cluster("shop").secret(Keyring.of(key)).startNow(Duration.ofSeconds(20)));
+        nodes.add(RSocketGossip.cluster(cluster).secret(Keyring.of(key)).startNow(Duration.ofSeconds(20)));
         ProcessBuilder doctor = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
@@ -288,9 +291,9 @@ class DoctorTest {
         doctor.environment()
                 .putAll(Map.of(
                         "GOSSIP_SEEDS",
-                        nodes.get(0).address().toString(),
+                        " " + nodes.get(0).address(),
                         "GOSSIP_CLUSTER",
-                        "shop",
+                        variable,
                         "GOSSIP_SECRET_FILE",
                         key(key).get(1)));
 

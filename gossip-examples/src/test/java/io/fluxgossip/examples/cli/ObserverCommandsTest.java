@@ -373,7 +373,14 @@ class ObserverCommandsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"UTF-8|%s %s", "UTF-8|[%s, %s]", "UTF-16|%s %s", "x-UTF-16LE-BOM|[%s,%s]", "UTF-16LE|%s%s"})
+            value = {
+                "UTF-8|%s %s",
+                "UTF-8|[%s, %s]",
+                "UTF-8|[%s][%s]",
+                "UTF-16|%s %s",
+                "x-UTF-16LE-BOM|[%s,%s]",
+                "UTF-16LE|%s%s"
+            })
     void importReadsWhatOtherToolsWriteAndWarnsOfUnknownFields(String charset, String layout, @TempDir Path folder)
             throws IOException {
         String text = layout.formatted(
