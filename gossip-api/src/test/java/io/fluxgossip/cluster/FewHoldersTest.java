@@ -266,4 +266,27 @@ class FewHoldersTest {
             assertThat(dials.getAsLong() - before).isLessThan(20);
         }
     }
+
+    @Test
+    void membersWithRoomReachEachOtherAlthoughTheirNeighboursAreFull() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(30, 1, node -> node.maxLinks(8))) {
+            List<Topic<String, String>> withRoom = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+                if (i % 6 == 0) {
+                    withRoom.add(cluster.nodes().get(i).topic(spec("t")));
+                } else {
+                    cluster.nodes().get(i).topic(spec("t").maxKeys(1).partial());
+                }
+            }
+            cluster.advance(Duration.ofSeconds(90));
+            withRoom.get(0).put("first", "v").block();
+            cluster.advance(Duration.ofSeconds(5));
+
+            IntStream.range(0, 5)
+                    .forEach(i -> withRoom.get(i).put("key" + i, "v").block());
+
+            assertThat(cluster.runUntil(() -> withRoom.stream().allMatch(topic -> topic.size() == 6)))
+                    .isLessThan(Duration.ofMinutes(2));
+        }
+    }
 }

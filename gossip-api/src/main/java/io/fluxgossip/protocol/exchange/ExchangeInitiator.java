@@ -244,6 +244,9 @@ public final class ExchangeInitiator {
             OpenTopic topic = topics.findForPeer(peer, diverged.topic());
             if (topic != null && sync != null) {
                 repairs.onDigest(sync, topic, topic.replica().digest(), diverged.state());
+                if (diverged.state() == 0) {
+                    rounds.onPeerFull(topic);
+                }
             }
             return List.of();
         }
@@ -311,6 +314,9 @@ public final class ExchangeInitiator {
         List<DigestRequest> compare(PeerDigest digest, int stateSum) {
             Digest theirs = digest.identifiedPart();
             topic.onDigestOf(sync.peer(), theirs);
+            if (stateSum == 0 && digest.size() > 0 && mayPull()) {
+                rounds.onPeerFull(topic);
+            }
             boolean areAllOriginsNamed = digest.size() == theirs.watermarks().size();
             if (areAllOriginsNamed) {
                 repairs.onDigest(sync, topic, theirs, stateSum);

@@ -36,6 +36,9 @@ public final class Rounds {
     /** Round trip beyond which the jitter of rounds no longer moves them out of the way of probes. */
     private static final long SLOW_ROUND_TRIP_MILLIS = 100;
 
+    /** Average number of exchanges with full peers after which a topic is compared with a random member. */
+    private static final int FULL_PEERS_PER_DETOUR = 8;
+
     private final CoreContext context;
     private final Topics topics;
     private final PeerSelection selection;
@@ -106,6 +109,20 @@ public final class Rounds {
         }
         if (!holders.partialTopics().isEmpty()) {
             visitHolders(intervalMillis, peer);
+        }
+    }
+
+    /**
+     * Handles a peer that has refused entries of a topic. In a large cluster, such neighbours could stand between this
+     * node and all that hold a write, so it sometimes compares the topic with another member.
+     */
+    void onPeerFull(OpenTopic topic) {
+        List<NodeId> members = topic.recipients().all();
+        if (selection.isLarge()
+                && !topic.replica().hasRefusedWrites()
+                && !members.isEmpty()
+                && context.random().nextInt(FULL_PEERS_PER_DETOUR) == 0) {
+            syncs.compareSoon(members.get(context.random().nextInt(members.size())), topic);
         }
     }
 
