@@ -180,6 +180,10 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
     /** "A node that writes the same key or element again extends the lifetime of its earlier writes to it." */
     @Override
     Write lastRenewal(Write write) {
+        // With owned(), "a node's writes count as long as the node is there", whichever node has added the item last.
+        if (write.isOwned && write.writer.isUp()) {
+            return write;
+        }
         return writesOf(write.key)
                 .filter(later -> !Collections.disjoint(effect(later).carried, effect(write).carried))
                 .reduce(write, (earlier, later) -> later);
