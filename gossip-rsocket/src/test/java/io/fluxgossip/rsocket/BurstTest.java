@@ -7,6 +7,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
@@ -28,14 +29,19 @@ class BurstTest {
     @Test
     void stalledPeerCostsBoundedMemoryDelaysNoOtherPeerAndCatchesUp() {
         try (Cluster cluster = new Cluster()) {
+            Topic<String, String> there = cluster.start("b").topic(SPEC);
+            // Nodes a and c advertise closed ports, since they would otherwise replace the stalled connection.
+            Address bound = new Address("127.0.0.1", FreePorts.next());
             GossipNode a = cluster.start(
                     "a",
-                    spec -> spec.socket(socket -> socket.withKeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(5))));
+                    spec -> spec.bind(bound.host(), bound.port())
+                            .advertise("127.0.0.1", FreePorts.next())
+                            .socket(socket -> socket.withKeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(5))));
             Topic<String, String> here = a.topic(SPEC);
-            Topic<String, String> there = cluster.start("b").topic(SPEC);
-            try (StallingProxy proxy = new StallingProxy(a.address())) {
+            try (StallingProxy proxy = new StallingProxy(bound)) {
                 Topic<String, String> stalled = cluster.own(RSocketGossip.cluster("test")
                                 .name("c")
+                                .advertise("127.0.0.1", FreePorts.next())
                                 .seeds(Seeds.fixed(proxy.address().toString()))
                                 .socket(socket -> socket.withKeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(5)))
                                 .startNow(Cluster.LIMIT))

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -107,9 +108,13 @@ class GuideShopTest {
     /** Runs the test of the shop, in a process that has its classes. */
     public static void main(String[] args) {
         SummaryGeneratingListener results = new SummaryGeneratingListener();
-        LauncherFactory.create()
+        // The listeners and settings on this class path, such as BlockHound's, belong to the tests of the library.
+        LauncherFactory.create(LauncherConfig.builder()
+                        .enableTestExecutionListenerAutoRegistration(false)
+                        .build())
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
+                                .enableImplicitConfigurationParameters(false)
                                 .selectors(DiscoverySelectors.selectPackage("shop"))
                                 .build(),
                         results);
