@@ -105,13 +105,19 @@ final class IdleChecker {
         growth.replaceAll((meter, total) -> total - before.getOrDefault(meter, 0L));
         ToLongFunction<String> grown = meter -> growth.getOrDefault(meter, 0L);
         Map<String, Boolean> holds = new TreeMap<>();
+        boolean hasEveryMemberRoom =
+                topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
+                        && world.members().stream().noneMatch(Instance::isHeapFull);
+        // "A full member behind full neighbours is sent a write only when it first meets a member that holds it."
+        boolean mayOfferLate =
+                !hasEveryMemberRoom && world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0;
         holds.put(
                 "idle: entries are written",
-                grown.applyAsLong("entries.pushed") + grown.applyAsLong("entries.applied") == 0);
+                grown.applyAsLong("entries.applied") == 0
+                        && (grown.applyAsLong("entries.pushed") == 0 || mayOfferLate));
         holds.put("idle: journal grows", grown.applyAsLong("journal.bytes") <= 0);
         // "Only if the summary differs, each topic is compared on its own", and it does while a member is full.
-        if (topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
-                && world.members().stream().noneMatch(Instance::isHeapFull)) {
+        if (hasEveryMemberRoom) {
             double exchanges = expectedExchanges(world.instances());
             double ofMembers = expectedExchanges(world.members());
             String kind =

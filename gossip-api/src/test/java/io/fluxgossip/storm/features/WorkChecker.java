@@ -318,8 +318,9 @@ final class WorkChecker implements Checker {
                             && (other.equals(instance) || instance.hasListed(other, world.now() - World.TICK)))
                     .count();
             tooFewAt = atLeast > 1 && listed < atLeast ? world.now() : tooFewAt;
+            boolean wasSplit = world.wasSplitLately();
             members.stream()
-                    .filter(other -> !other.equals(instance) && world.wasSplitLately())
+                    .filter(other -> !other.equals(instance) && wasSplit)
                     .forEach(other -> unlistedAt.merge(
                             instance,
                             other.listedSince.getOrDefault(instance.node.id().life(), world.now()),
