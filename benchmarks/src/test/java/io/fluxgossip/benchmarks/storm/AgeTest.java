@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,6 +32,7 @@ class AgeTest {
 
     @Test
     @Tag("long")
+    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
     void costsAfter1000ReplacementsAreThoseAfter500() throws IOException {
         assertLevelsOff(1_000, Duration.ofMinutes(4));
     }
@@ -38,6 +40,7 @@ class AgeTest {
     /** Such a node remembers up to 16,384 departed ones, so that their old writes cannot return. */
     @Test
     @Tag("long")
+    @EnabledIfSystemProperty(named = "gossip.thorough", matches = "true")
     void nodeThatIsNeverRestartedGrowsByLessThan3KilobytesForEachNodeThatDeparts() throws IOException {
         try (AgeingCluster cluster = new AgeingCluster(directory, Duration.ofMinutes(4), Integer.MAX_VALUE)) {
             Map<Cost, Double> halfway = cluster.costsAfter(500);
