@@ -445,6 +445,30 @@ class ObserverTest {
         }
     }
 
+    /** The members write the value again with an earlier time, so the observer holds an entry that they lack. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void anObserverFetchesAValueAgainAfterTheMembersHaveSetTheirClocksBack(long seed) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, seed)) {
+            await(cluster, cluster.topics(FLAGS).get(0).put("k", "v"));
+            cluster.runUntilConverged();
+            List.of("n2", "n3").forEach(name -> cluster.setClock(name, Duration.ofHours(-2)));
+            Topic<String, String> observed =
+                    cluster.add("o", NodeSpec::observer).topic(FLAGS);
+            cluster.runUntil(() -> observed.containsKey("k"));
+            List<Duration> removals = new ArrayList<>();
+            List<Duration> puts = new ArrayList<>();
+            observed.changes().ofType(Change.Removed.class).subscribe(removed -> removals.add(cluster.time()));
+            observed.changes().ofType(Change.Put.class).subscribe(put -> puts.add(cluster.time()));
+
+            cluster.advance(ofMinutes(2));
+
+            assertThat(observed.snapshot()).isEqualTo(Map.of("k", "v"));
+            assertThat(removals).hasSize(1);
+            assertThat(puts.get(puts.size() - 1).minus(removals.get(0))).isBetween(Duration.ZERO, ofMillis(100));
+        }
+    }
+
     @Test
     void aValueThatAnObserverHasRemovedIsInNoConvergedState() {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {

@@ -75,7 +75,7 @@ final class AgeingCluster implements AutoCloseable {
     private final Path directory;
     private final Duration pause;
 
-    /** A further instance with a store file, which is never replaced and so sees all others come and go. */
+    /** The number of replacements after which the instance with the file is restarted. */
     private final int restartEvery;
 
     /** A further instance with a store file, which keeps its name and sees many others come and go. */
