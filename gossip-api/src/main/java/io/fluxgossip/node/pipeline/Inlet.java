@@ -305,7 +305,7 @@ public final class Inlet {
         return telemetry.observe(operation, topic, call);
     }
 
-    /** Delays calls from here on until {@code opened} completes, which signals that the journal has been read or is stuck. */
+    /** Delays calls from here on until {@code opened} completes: when the journal has been read, or is stuck. */
     public void delayCallsUntil(Mono<Void> opened) {
         opening.close();
         opened.doFinally(end -> opening.open()).subscribe();

@@ -14,14 +14,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -150,18 +151,18 @@ final class WorkTopics {
                         () -> acquire(name),
                         topic -> topic.changes()
                                 .take(SETTLE_TIME, loop.timers())
-                                .mapNotNull(this::endedCandidateIn)
+                                .concatMap(change -> Mono.justOrEmpty(endedCandidateIn(change)))
                                 .concatMap(topic::remove),
                         topic -> release(name))
                 .subscribe(null, failure -> LOG.debug("ended candidates of '" + name + "' are not removed", failure));
     }
 
-    private @Nullable String endedCandidateIn(Change<String, Candidacy> change) {
+    private Optional<String> endedCandidateIn(Change<String, Candidacy> change) {
         return change instanceof Change.Put<String, Candidacy> put
                         && put.value().member().equals(loop.id().name())
                         && !isRunning.test(put.key())
-                ? put.key()
-                : null;
+                ? Optional.of(put.key())
+                : Optional.empty();
     }
 
     private void close(Use use) {

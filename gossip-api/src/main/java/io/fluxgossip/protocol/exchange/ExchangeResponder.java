@@ -213,8 +213,9 @@ public final class ExchangeResponder {
     }
 
     /**
-     * Returns whether a stream has to keep the entries that are superseded before their turn. While the pushes of several
-     * writers fill the line, their passes bring those keys, and the stream would send nearly all of them again.
+     * Returns whether a stream has to keep the entries that are superseded before their turn. While the pushes of
+     * several writers fill the line, their passes bring those keys, and the stream would send nearly all of them
+     * again.
      */
     private boolean needsSuperseded(@Nullable OpenTopic topic, @Nullable PeerLink link) {
         return topic == null
