@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
-/** Compares what a topic charges to the heap budget with the heap that it really adds to a node. */
+/**
+ * Compares what a topic charges to the heap budget with the heap that its entries really add to a node. The budget
+ * leaves out what an empty topic takes, so that has a bound of its own.
+ */
 @Tag("slow")
 class AgedHeapEstimateTest {
 
@@ -34,6 +37,8 @@ class AgedHeapEstimateTest {
 
     /** An event topic also has a buffer of fixed size, which is not charged. */
     private static final int EVENTS = 5_000;
+
+    private static final int MAX_EMPTY_TOPIC_BYTES = 24_000;
 
     /** What is written. */
     enum Kind {
@@ -53,17 +58,17 @@ class AgedHeapEstimateTest {
         cluster.close();
     }
 
-    private static ReplicatedTopic open(GossipNode node, Kind kind) {
+    private static ReplicatedTopic open(GossipNode node, Kind kind, String name) {
         Duration ttl = Duration.ofSeconds(20);
         return switch (kind) {
             case VALUES, EXPIRING ->
-                node.topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
-            case EVENTS -> node.topic(TopicSpec.events("t", Codec.utf8()).keep(Duration.ofHours(1)));
-            case COUNTERS -> node.topic(TopicSpec.counter("t", Codec.utf8()).tombstoneTtl(ttl));
+                node.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
+            case EVENTS -> node.topic(TopicSpec.events(name, Codec.utf8()).keep(Duration.ofHours(1)));
+            case COUNTERS -> node.topic(TopicSpec.counter(name, Codec.utf8()).tombstoneTtl(ttl));
             case SETS, ONE_SET ->
-                node.topic(TopicSpec.set("t", Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
+                node.topic(TopicSpec.set(name, Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
             case SIBLINGS ->
-                node.topic(TopicSpec.siblings("t", Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
+                node.topic(TopicSpec.siblings(name, Codec.utf8(), Codec.utf8()).tombstoneTtl(ttl));
         };
     }
 
@@ -82,7 +87,7 @@ class AgedHeapEstimateTest {
 
     private GossipNode start(String name, Kind kind) {
         GossipNode node = cluster.add(name);
-        open(node, kind);
+        open(node, kind, "t");
         cluster.runUntil(node.ready().toFuture()::isDone);
         return node;
     }
@@ -110,7 +115,8 @@ class AgedHeapEstimateTest {
         "SIBLINGS, 8, 1, 16"
     })
     void estimateIsWithinAFifthOfTheRealHeap(Kind kind, int valueBytes, int writers, int replacements) {
-        open(cluster.node("n1"), kind);
+        open(cluster.node("n1"), kind, "t");
+        open(cluster.node("n1"), kind, "empty");
         List<GossipNode> running = List.of();
         for (int round = 0; round <= replacements; round++) {
             running.forEach(node -> cluster.runUntil(node.leave().toFuture()::isDone));
@@ -119,7 +125,7 @@ class AgedHeapEstimateTest {
                     .mapToObj(i -> start(prefix + i, kind))
                     .toList();
             for (GossipNode node : running) {
-                ReplicatedTopic topic = open(node, kind);
+                ReplicatedTopic topic = open(node, kind, "t");
                 for (int key = 0; key < (kind == Kind.EVENTS ? EVENTS : KEYS); key++) {
                     write(topic, kind, "key-" + key, "v".repeat(valueBytes)).subscribe();
                 }
@@ -129,15 +135,19 @@ class AgedHeapEstimateTest {
         cluster.advance(Duration.ofMinutes(15));
         GossipNode reader = cluster.add("reader", node -> node.heapBudget(1L << 30));
         cluster.advance(Duration.ofMinutes(1));
-        long before = RetainedHeap.bytesOf(reader);
-
-        ReplicatedTopic topic = open(reader, kind);
+        long withoutTopics = RetainedHeap.bytesOf(reader);
+        open(reader, kind, "empty");
         cluster.advance(Duration.ofMinutes(1));
-        double unread = RetainedHeap.bytesOf(reader) - before;
+        long emptyTopic = RetainedHeap.bytesOf(reader) - withoutTopics;
+        long withoutEntries = withoutTopics + 2 * emptyTopic;
+
+        ReplicatedTopic topic = open(reader, kind, "t");
+        cluster.advance(Duration.ofMinutes(1));
+        double unread = RetainedHeap.bytesOf(reader) - withoutEntries;
         if (topic instanceof ReadableTopic<?, ?> readable) {
             assertThat(readable.snapshot()).isNotEmpty();
         }
-        double read = RetainedHeap.bytesOf(reader) - before;
+        double read = RetainedHeap.bytesOf(reader) - withoutEntries;
 
         long[] charged = {0};
         RetainedHeap.forEach(reader, object -> {
@@ -146,6 +156,7 @@ class AgedHeapEstimateTest {
             }
         });
 
+        assertThat(emptyTopic).isLessThan(MAX_EMPTY_TOPIC_BYTES);
         assertThat(List.of(charged[0] / unread, charged[0] / read))
                 .allSatisfy(ratio -> assertThat(ratio).isBetween(0.8, 1.2));
     }
