@@ -107,13 +107,9 @@ public final class HolderReports {
     }
 
     private void takeBackDenials(OpenTopic topic, List<NodeId> candidates) {
-        boolean needsQuestions = topic.holders().areFew();
-        for (NodeId node : candidates) {
-            if (denials.mayContain(node, topic.name())) {
-                topic.holders().doubt(node);
-                needsQuestions = true;
-            }
-        }
+        List<NodeId> denied = denials.possiblyDenied(topic.name(), candidates);
+        boolean needsQuestions = topic.holders().areFew() || !denied.isEmpty();
+        denied.forEach(topic.holders()::doubt);
         if (needsQuestions) {
             confirmations.findHolders(topic);
         }

@@ -4,6 +4,7 @@ import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -38,11 +39,15 @@ public final class Denials {
         }
     }
 
-    public boolean mayContain(NodeId node, String topic) {
-        Long filter = filters.get(node);
-        return filter != null
-                && (filter & bitOf(topic)) != 0
-                && positionsOf(topic).allMatch(topics::get);
+    /** Returns the candidates to which the topic may have been denied. Reads none if it has been denied to no node. */
+    public List<NodeId> possiblyDenied(String topic, List<NodeId> candidates) {
+        if (!positionsOf(topic).allMatch(topics::get)) {
+            return List.of();
+        }
+        long bit = bitOf(topic);
+        return candidates.stream()
+                .filter(node -> (filters.getOrDefault(node, 0L) & bit) != 0)
+                .toList();
     }
 
     public void forgetDeparted() {

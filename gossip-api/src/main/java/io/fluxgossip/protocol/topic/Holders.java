@@ -34,6 +34,7 @@ public final class Holders {
 
     private final NodeId self;
     private final Peers peers;
+    private final boolean isOpenToAll;
     private final Predicate<NodeId> mayRead;
     private final int maxFew;
     private final Peers recipients;
@@ -51,7 +52,8 @@ public final class Holders {
     Holders(CoreContext context, Peers peers, Predicate<NodeId> mayRead) {
         this.self = context.self();
         this.peers = peers;
-        this.mayRead = mayRead;
+        this.isOpenToAll = context.config().isOpenToAll();
+        this.mayRead = isOpenToAll ? any -> true : mayRead;
         this.maxFew = (int) Math.min(
                 Integer.MAX_VALUE,
                 Math.max(Dissemination.Auto.SMALL, 2L * context.config().maxLinks()));
@@ -193,6 +195,17 @@ public final class Holders {
     void onMembersChanged() {
         List<NodeId> before = nodes;
         nodes = peers.all();
+        // A simulation gives each of up to 100,000 nodes all members at once, so they must not be visited without need.
+        boolean areAllUnknown = isOpenToAll && holding.isEmpty() && lacking.isEmpty() && doubted.isEmpty();
+        if (!areAllUnknown) {
+            carryOver(before);
+        }
+        partners = null;
+        updateRecipients();
+    }
+
+    /** Moves what is known about each node from its index in the earlier list to its present one. */
+    private void carryOver(List<NodeId> before) {
         BitSet newHolding = new BitSet(0);
         BitSet newLacking = new BitSet(0);
         BitSet newDoubted = new BitSet(0);
@@ -216,8 +229,6 @@ public final class Holders {
         holding = newHolding;
         lacking = newLacking;
         doubted = newDoubted;
-        partners = null;
-        updateRecipients();
     }
 
     private void updateRecipients() {

@@ -106,7 +106,7 @@ public final class OpenTopic {
         this.following = new Following(context, this);
         this.mode = config.mode();
         this.peers = peers;
-        this.holders = new Holders(context, peers, context.config().isOpenToAll() ? any -> true : this::mayRead);
+        this.holders = new Holders(context, peers, this::mayRead);
         replica.setMembers(new Members());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());

@@ -1,0 +1,56 @@
+package io.fluxgossip.protocol.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.membership.Peers;
+import java.util.AbstractList;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A simulation of 100,000 nodes would take hours if each of them visited all members for a topic that all hold. */
+class ManyMembersTest {
+
+    private static final NodeId SELF = new NodeId("self", 1);
+
+    private final CountingMembers members = new CountingMembers();
+
+    private static final class CountingMembers extends AbstractList<NodeId> {
+        private int reads;
+
+        @Override
+        public NodeId get(int index) {
+            reads++;
+            return new NodeId("n" + (100_000 + index), 1);
+        }
+
+        @Override
+        public int size() {
+            return 100_000;
+        }
+    }
+
+    @Test
+    void holdersVisitNoMemberWhileAllAreUnknown() {
+        Peers peers = new Peers(SELF);
+        peers.setTo(members);
+
+        new Holders(new CoreContext(NodeConfig.of(SELF), new SplittableRandom(1)), peers, any -> true)
+                .onMembersChanged();
+
+        assertThat(members.reads).isZero();
+    }
+
+    @Test
+    void denialsVisitMembersOnlyForATopicThatWasDenied() {
+        NodeId asker = new NodeId("n100007", 1);
+        Denials denials = new Denials(any -> true);
+        denials.add(asker, "rooms");
+
+        assertThat(denials.possiblyDenied("flags", members)).isEmpty();
+        assertThat(members.reads).isZero();
+        assertThat(denials.possiblyDenied("rooms", members)).containsExactly(asker);
+    }
+}
