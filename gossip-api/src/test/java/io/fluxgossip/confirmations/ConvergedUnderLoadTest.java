@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that {@code converged()} advances during continuous writes. Time is virtual; each test prints its row for
- * docs/reference/converged.md.
+ * docs/reference/costs.md.
  */
 class ConvergedUnderLoadTest {
 

@@ -23,7 +23,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
  * The bytes of frames that converged state adds among many nodes; {@code -Dgossip.nodes=500} sets their number. It
- * prints the figures of docs/reference/converged.md.
+ * prints the figures of docs/reference/costs.md.
  */
 @Tag("long")
 class ConvergedTrafficTest {
