@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Tag;
 /**
  * Base class for tests that run a demo of five nodes and open its page in a real browser.
  *
- * <p>{@code -Dgossip.browser=} sets the browser executable. {@code -Dgossip.pictures=docs} writes the screenshots to
- * that directory.
+ * <p>{@code -Dgossip.browser=} sets the browser executable. {@code -Dgossip.pictures=DIRECTORY} writes the screenshots
+ * to that directory.
  */
 @Tag("long")
 abstract class BrowserTest {

@@ -360,7 +360,7 @@ class ClusterViewTest extends BrowserTest {
     @EnabledIfSystemProperty(named = "gossip.pictures", matches = ".+")
     void guideIsRecordedAsAnimatedGif() throws IOException {
         page = visitFolded(new Browser.NewContextOptions().setViewportSize(1_280, 860));
-        Path file = PICTURES.resolve("guide.gif");
+        Path file = PICTURES.resolve("demo.gif");
         try (AnimatedGif picture = new AnimatedGif(file)) {
             picture.add(page.screenshot(), 1_500);
             for (int step = 1; step <= STEPS; step++) {
