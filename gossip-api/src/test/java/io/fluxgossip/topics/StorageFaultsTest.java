@@ -18,6 +18,9 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -25,7 +28,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -38,6 +43,8 @@ class StorageFaultsTest {
     private final MemoryStorage disk = new MemoryStorage(1);
     private UnaryOperator<Mono<Void>> deletions = UnaryOperator.identity();
     private UnaryOperator<Flux<Storage.Entry>> readings = UnaryOperator.identity();
+    private final NavigableMap<Long, Integer> bytesByGeneration = new TreeMap<>();
+    private int largestJournalBytes;
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, 1, node -> node.storage((name, id) -> disk.open(name, id).map(Changed::new)));
 
@@ -60,12 +67,18 @@ class StorageFaultsTest {
 
         @Override
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
-            return real.append(next, forced);
+            return real.append(next, forced).doOnNext(bytes -> {
+                bytesByGeneration.merge(next.generation(), bytes, Integer::sum);
+                int total = bytesByGeneration.values().stream().reduce(0, Integer::sum);
+                largestJournalBytes = Math.max(largestJournalBytes, total);
+            });
         }
 
         @Override
         public Mono<Void> forget(String topic, long olderThan) {
-            return deletions.apply(real.forget(topic, olderThan));
+            return deletions
+                    .apply(real.forget(topic, olderThan))
+                    .doOnSuccess(done -> bytesByGeneration.headMap(olderThan).clear());
         }
 
         @Override
@@ -120,6 +133,32 @@ class StorageFaultsTest {
 
         assertThat(state()).isEqualTo(secondsUntilCrash < 5 ? Health.State.DEGRADED : Health.State.UP);
         assertThat(crashAndRestart(node -> node).topic(SPEC).size()).isEqualTo(100);
+    }
+
+    /** The disk stores about 10 MB a second, and the topic has 10 MB. */
+    @ParameterizedTest
+    @CsvSource({"1000, 3", "4000, 4", "8000, 5", "40000, 6"})
+    void journalStaysBoundedWhileWritesGoOnDuringRewrites(int writesPerSecond, int maxCopies) {
+        int keys = 10_000;
+        TopicSpec<String, String> spec =
+                TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).durable();
+        Topic<String, String> topic = cluster.node("n1").topic(spec);
+        disk.latency("n1", Duration.ofMillis(25), cluster.scheduler());
+        int[] writes = {0};
+        Disposable writer = Mono.defer(() -> topic.putAll(Flux.range(0, writesPerSecond / 100)
+                        .map(i -> Map.entry("key" + writes[0] % keys, writes[0]++ + "v".repeat(1_000)))))
+                .then(Mono.delay(Duration.ofMillis(10), cluster.scheduler()))
+                .repeat()
+                .subscribe();
+
+        cluster.advance(Duration.ofSeconds(40));
+        writer.dispose();
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(writes[0]).isGreaterThan(3 * keys);
+        assertThat(largestJournalBytes).isLessThan(maxCopies * keys * 1_020 + 3_000_000);
+        Map<String, String> written = topic.snapshot();
+        assertThat(crashAndRestart(node -> node).topic(spec).snapshot()).isEqualTo(written);
     }
 
     @Test

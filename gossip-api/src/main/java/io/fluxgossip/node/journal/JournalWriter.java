@@ -437,7 +437,7 @@ public final class JournalWriter {
 
     /** Deletes the generations before a copy, which together with the later ones contains the whole topic. */
     private void replaceOlderGenerations(Generation complete) {
-        policy.onCopyStored(complete.bytes);
+        policy.onCopyStored(complete.bytes, complete.equals(changes) ? 0 : changes.bytes);
         copy = null;
         if (mayDelete) {
             otherBytes = complete.equals(changes) ? 0 : complete.bytes;

@@ -32,9 +32,13 @@ final class RewritePolicy {
         this.allowance = allowance;
     }
 
-    void onCopyStored(long bytes) {
-        measuredBytes = bytes;
+    /**
+     * Records the size of a copy. Keys that were written meanwhile may be missing in it, and stand among the changes
+     * once or several times. So the topic has at least the size of the copy, and at most that of both.
+     */
+    void onCopyStored(long copyBytes, long changeBytes) {
         estimatedBytes = estimate();
+        measuredBytes = Math.max(copyBytes, Math.min(estimatedBytes, copyBytes + changeBytes));
     }
 
     private long estimate() {

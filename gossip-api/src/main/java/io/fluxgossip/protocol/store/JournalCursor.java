@@ -58,6 +58,9 @@ public final class JournalCursor implements PieceReader {
     /** The origins with changes that are not in a piece yet. Only these are read for the next piece. */
     private final NavigableSet<NodeId> dirtyOrigins;
 
+    /** For each origin, the last timestamp that a copy has to reach. Empty for a cursor that follows changes. */
+    private final Map<NodeId, Long> copyUpTo = new HashMap<>();
+
     /** The origins in the pieces that the journal has not stored yet. */
     private final Set<NodeId> inFlightOrigins = new HashSet<>();
 
@@ -116,11 +119,20 @@ public final class JournalCursor implements PieceReader {
     }
 
     /**
-     * Returns a second cursor that reads the whole replica once, for example to rewrite the journal. It is not notified
-     * of later changes; those are left to this cursor.
+     * Returns a second cursor that reads the whole replica once, for example to rewrite the journal. Later writes are
+     * left to this cursor, so the copy ends however fast they arrive.
      */
     public JournalCursor newCursorFromStart() {
-        return new JournalCursor(topic, replica, toLeaseMillis, allOrigins(replica));
+        JournalCursor copy = new JournalCursor(topic, replica, toLeaseMillis, allOrigins(replica));
+        for (NodeId origin : copy.dirtyOrigins) {
+            History history = replica.historyForSending(origin);
+            if (history != null) {
+                // This cursor will not repeat what it has emitted, also if the history lacks that range for now.
+                ReceivedRanges passed = emitted.getOrDefault(origin, history.ranges());
+                copy.copyUpTo.put(origin, Math.max(history.ranges().lastKnown(), passed.lastKnown()));
+            }
+        }
+        return copy;
     }
 
     /**
@@ -273,9 +285,11 @@ public final class JournalCursor implements PieceReader {
     /** Adds the segments of a history that are not in a piece yet, and returns whether all of them fit the budget. */
     private boolean emitHistory(History history, Budget budget, List<Run> segments, List<Run> beyondGaps) {
         ReceivedRanges ranges = emitted.computeIfAbsent(history.origin(), unused -> new ReceivedRanges());
-        boolean allFit = emitRange(history, ranges, 0, history.watermark(), budget, segments);
+        long limit = copyUpTo.getOrDefault(history.origin(), Long.MAX_VALUE);
+        boolean allFit = emitRange(history, ranges, 0, Math.min(history.watermark(), limit), budget, segments);
         for (Map.Entry<Long, Long> range : history.ranges().heldOutOfOrder().entrySet()) {
-            allFit = allFit && emitRange(history, ranges, range.getKey(), range.getValue(), budget, beyondGaps);
+            long upTo = Math.min(range.getValue(), limit);
+            allFit = allFit && emitRange(history, ranges, range.getKey(), upTo, budget, beyondGaps);
         }
         return allFit;
     }

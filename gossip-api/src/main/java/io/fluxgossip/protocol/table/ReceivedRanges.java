@@ -56,6 +56,11 @@ public final class ReceivedRanges {
         return knownUpTo;
     }
 
+    /** Returns the end of the last received range, whether there is a gap before it or not. */
+    public long lastKnown() {
+        return outOfOrder.isEmpty() ? knownUpTo : outOfOrder.lastEntry().getValue();
+    }
+
     /** Returns the highest timestamp t for which all of {@code (after, t]} is known; {@code after} if there is none. */
     public long endOfKnownRangeAfter(long after) {
         Map.Entry<Long, Long> range = outOfOrder.floorEntry(after);

@@ -125,6 +125,24 @@ class JournalCursorTest {
         assertThat(read().watermark(B)).as("in a journal that is written again").isEqualTo(5);
     }
 
+    @Test
+    void copyHasWhatLayBeyondAGapAndLeavesLaterWritesToTheChanges() {
+        receive(new Run(B, 5, 8, List.of(entryOfB("beyond the gap", 7))));
+        flush();
+        JournalCursor copy = cursor.newCursorFromStart();
+        receive(new Run(B, 0, 5, List.of(entryOfB("in the gap", 4))));
+        receive(new Run(B, 8, 9, List.of(entryOfB("later", 9))));
+
+        journal.clear();
+        journal.add(copy.next(0));
+
+        assertThat(read().get(Bytes.utf8("beyond the gap"))).isNotNull();
+        assertThat(read().get(Bytes.utf8("later"))).isNull();
+        flush();
+        assertThat(read().entryCount()).isEqualTo(3);
+        assertThat(read().watermark(B)).isEqualTo(9);
+    }
+
     /** A cell of a counter ends this way when the base has absorbed it. */
     @Test
     void expiredValueLeavesTheJournalWhenPurged() {
