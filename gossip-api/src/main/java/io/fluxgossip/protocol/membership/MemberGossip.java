@@ -197,7 +197,7 @@ final class MemberGossip {
         }
         onMessageFrom(peer);
         receive(peer, claim);
-        if (row != null && claim.state() == MemberStatus.ALIVE) {
+        if (row != null && claim.state() == MemberStatus.ALIVE && !row.isSilentThoughDiallable()) {
             changes.withdrawPrivateAccusation(row);
         }
         if (isUnexpected) {

@@ -67,6 +67,12 @@ final class MemberTable {
         /** Whether only this node has accused the member, while it received no messages. That is not gossiped. */
         private boolean isPrivate;
 
+        /**
+         * Whether the member does not answer although it can be dialled. Its hello is no sign of life then: the
+         * transport of a node that hangs may still complete handshakes.
+         */
+        private boolean isSilentThoughDiallable;
+
         /** The incarnation of this node that the member is known to have received; -1 if none. */
         private long deliveredIncarnation = -1;
 
@@ -129,6 +135,14 @@ final class MemberTable {
         /** Whether the member has been publicly suspected at any time since then. */
         boolean wasSuspectedSince(long millis) {
             return (memberState.state() == MemberStatus.SUSPECTED && !isPrivate) || refutedMillis >= millis;
+        }
+
+        boolean isSilentThoughDiallable() {
+            return isSilentThoughDiallable;
+        }
+
+        void setSilentThoughDiallable(boolean value) {
+            isSilentThoughDiallable = value;
         }
 
         boolean isPrivate() {

@@ -213,7 +213,10 @@ public final class Membership {
      */
     public boolean onHello(MemberState peerState) {
         boolean isUnexpected = gossip.onHello(peerState);
-        recordMessage();
+        MemberTable.Row row = table.get(peerState.member());
+        if (row == null || !row.isSilentThoughDiallable()) {
+            recordMessage();
+        }
         return isUnexpected;
     }
 

@@ -277,6 +277,7 @@ final class ProbeDetector {
      * helpers at once, and an ordinary one has at most two attempts left.
      */
     void onUnreachable(NodeId peer) {
+        setSilentThoughDiallable(peer, false);
         Row row = table.get(peer);
         if (row != null && row.isPresent()) {
             Probe probe = probes.computeIfAbsent(peer, unknown -> new Probe(/* isFinal= */ false, row));
@@ -300,6 +301,7 @@ final class ProbeDetector {
      * its "left" to some members only.
      */
     void onConnectionRefused(NodeId peer) {
+        setSilentThoughDiallable(peer, false);
         Row row = table.get(peer);
         if (row == null || !row.isPresent()) {
             return;
@@ -349,6 +351,7 @@ final class ProbeDetector {
             messenger.redial(peer);
         }
         if (plan.contains(Action.RENEW)) {
+            setSilentThoughDiallable(peer, true);
             messenger.renewIfSilent(peer, probe.attemptStartMillis);
         }
         if (plan.contains(Action.PING)) {
@@ -362,6 +365,13 @@ final class ProbeDetector {
             askThrough(helpers.selectLast(peer, suspicions.isConfirmedByOthers(peer)), peer);
         }
         armTimeout(peer, probe);
+    }
+
+    private void setSilentThoughDiallable(NodeId member, boolean value) {
+        Row row = table.get(member);
+        if (row != null) {
+            row.setSilentThoughDiallable(value);
+        }
     }
 
     private void askHelpers(NodeId peer, Set<Action> plan) {
@@ -429,6 +439,7 @@ final class ProbeDetector {
     }
 
     private void onAnswered(NodeId member) {
+        setSilentThoughDiallable(member, false);
         Probe probe = probes.remove(member);
         if (probe != null && probe.attempts > 0 && !probe.isFinal && !probe.isUndiallable) {
             health.onLateAnswer();
