@@ -180,8 +180,10 @@ final class MemberGossip {
     /**
      * Processes the state in a peer's hello, which makes the peer a member unless there are too many strangers. Returns
      * whether the peer was unexpected: neither a present member nor pending.
+     *
+     * @param isSignOfLife whether the hello ends a private accusation of the peer
      */
-    boolean onHello(MemberState claim) {
+    boolean onHello(MemberState claim, boolean isSignOfLife) {
         if (!local.hasJoined()) {
             return false;
         }
@@ -197,7 +199,7 @@ final class MemberGossip {
         }
         onMessageFrom(peer);
         receive(peer, claim);
-        if (row != null && claim.state() == MemberStatus.ALIVE && !row.isSilentThoughDiallable()) {
+        if (row != null && claim.state() == MemberStatus.ALIVE && isSignOfLife) {
             changes.withdrawPrivateAccusation(row);
         }
         if (isUnexpected) {

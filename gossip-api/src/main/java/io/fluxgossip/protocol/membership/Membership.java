@@ -212,9 +212,10 @@ public final class Membership {
      * member. Returns whether the peer was unexpected: neither a present member nor reported by one.
      */
     public boolean onHello(MemberState peerState) {
-        boolean isUnexpected = gossip.onHello(peerState);
         MemberTable.Row row = table.get(peerState.member());
-        if (row == null || !row.isSilentThoughDiallable()) {
+        boolean isSignOfLife = row == null || !row.isSilentThoughDiallable();
+        boolean isUnexpected = gossip.onHello(peerState, isSignOfLife);
+        if (isSignOfLife) {
             recordMessage();
         }
         return isUnexpected;

@@ -52,6 +52,9 @@ final class MembershipFixture implements MemberMessenger {
     /** Names of the members that were sent an exchange. */
     final List<String> contacted = new ArrayList<>();
 
+    /** Names of the members whose silent connection the membership asked to replace. */
+    final List<String> renewed = new ArrayList<>();
+
     final List<String> connected = new ArrayList<>();
     final List<Effect> effects = new ArrayList<>();
 
@@ -211,5 +214,7 @@ final class MembershipFixture implements MemberMessenger {
     }
 
     @Override
-    public void renewIfSilent(NodeId peer, long sinceMillis) {}
+    public void renewIfSilent(NodeId peer, long sinceMillis) {
+        renewed.add(peer.name());
+    }
 }
