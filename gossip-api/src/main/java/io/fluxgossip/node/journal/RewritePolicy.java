@@ -36,9 +36,9 @@ final class RewritePolicy {
      * Records the size of a copy. Keys that were written meanwhile may be missing in it, and stand among the changes
      * once or several times. So the topic has at least the size of the copy, and at most that of both.
      */
-    void onCopyStored(long copyBytes, long changeBytes) {
+    void onCopyStored(long copiedBytes, long changeBytes) {
         estimatedBytes = estimate();
-        measuredBytes = Math.max(copyBytes, Math.min(estimatedBytes, copyBytes + changeBytes));
+        measuredBytes = Math.max(copiedBytes, Math.min(estimatedBytes, copiedBytes + changeBytes));
     }
 
     private long estimate() {

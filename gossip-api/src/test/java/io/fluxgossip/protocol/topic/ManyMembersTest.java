@@ -10,7 +10,7 @@ import java.util.AbstractList;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A simulation of 100,000 nodes would take hours if each of them visited all members for a topic that all hold. */
+/** A node does not visit all members for a topic that all hold, since that makes a simulation take quadratic time. */
 class ManyMembersTest {
 
     private static final NodeId SELF = new NodeId("self", 1);
