@@ -74,7 +74,8 @@ public final class Ack {
     /**
      * Accepts that a write may exist only on this node, which may be the one that is cut off, in exchange for going on
      * alone. The result is also met when all other members have failed or left, but not while this node is joining. Use
-     * it for services of two instances, where one crash would otherwise fail all acknowledged writes.
+     * it for services of two instances, where one crash would otherwise fail all acknowledged writes. After a
+     * crash, the call still waits until the member is declared failed.
      *
      * @since 0.1.0
      */

@@ -42,7 +42,7 @@ public interface EventTopic<T> extends ReplicatedTopic {
      * it.
      *
      * @return fails as {@link #publish(Object)} does, and with an {@link IllegalArgumentException} if no member
-     *     matches. Names are checked when this node has met the members, and those that have left or failed still count
+     *     matches. A node that has just started accepts any name, and members that have left or failed still count
      */
     Mono<Version> publish(T payload, To recipients);
 

@@ -194,7 +194,7 @@ public enum GossipMeter {
             "seconds",
             Type.TIMER,
             "Time that the storage takes to write one batch of a durable topic; by topic."),
-    MEMBERS("flux.gossip.members", "nodes", Type.GAUGE, "Other members that are up.");
+    MEMBERS("flux.gossip.members", "nodes", Type.GAUGE, "Other members that are up or suspected.");
 
     /**
      * Name of the gauge for {@link Agreement#behind}, in milliseconds, by topic. It also shows how long {@code

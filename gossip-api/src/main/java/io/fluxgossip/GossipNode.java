@@ -176,9 +176,10 @@ public interface GossipNode extends Disposable, AutoCloseable {
 
     /**
      * Hands over the work of singletons and shards, sends what this node holds to the other members, leaves the
-     * cluster, and closes the node. Completes when the node is closed. The transfer ends when every connected member
-     * holds what this node held, after 5 s without progress, or after 15 s in all; the log then says what is missing.
-     * Never fails. If the subscription is cancelled, the node closes at once.
+     * cluster, and closes the node. Completes when the node is closed. The transfer ends when the connected members
+     * hold what this node held; for a topic that few members have open, it waits for unconnected ones too. It is given
+     * up after 5 s without progress, or after 15 s in all; the log then says what is missing. Never fails. If the
+     * subscription is cancelled, the node closes at once.
      */
     Mono<Void> leave();
 

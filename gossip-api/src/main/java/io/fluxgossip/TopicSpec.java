@@ -73,6 +73,8 @@ public final class TopicSpec<K, V> extends TopicSettings<TopicSpec<K, V>> {
     /**
      * Creates the spec of a topic of counters. The value of a counter is the sum of what all nodes have added.
      * Concurrent additions are all counted, and none is counted twice, also if nodes are disconnected, restart or fail.
+     * That holds for additions that have reached another node or a disk, and for partitions of up to twice
+     * {@code tombstoneTtl}.
      *
      * @param name as in {@link #of}
      */
@@ -136,8 +138,8 @@ public final class TopicSpec<K, V> extends TopicSettings<TopicSpec<K, V>> {
     }
 
     /**
-     * Sets the lifetime of values that are written without {@link Put#expiring}. {@link Topic#update} keeps the
-     * remaining time of a value.
+     * Sets the lifetime of values that are written with neither {@link Put#expiring} nor {@link Put#owned}.
+     * {@link Topic#update} keeps the remaining time of a value.
      *
      * @param ttl 1 ms or more, from the write on
      */

@@ -119,7 +119,8 @@ public interface TopicView<K, V> {
      *
      * <p>This is not consensus. Failed members do not count, so both sides of a partition emit, and a write that is
      * older than an element may still arrive. While a required member does not confirm, nothing is emitted, and the log
-     * names the member and the reason. Completes when the topic or the node is closed.
+     * names the member and the reason. Completes when the topic or the node is closed, or fails then if it has not
+     * emitted yet.
      *
      * @since 0.1.0
      */

@@ -45,8 +45,9 @@ import reactor.core.scheduler.Schedulers;
  * A cluster for tests of applications: nodes with the complete API on a virtual network, in virtual time. An hour of
  * virtual time takes a moment, and the same seed gives the same run.
  *
- * <p>Time advances only in {@link #advance} and {@link #runUntilConverged}. Everything happens on the thread that calls
- * them, including calls to subscribers. Writes are applied at once. Use the cluster from one thread at a time, unless
+ * <p>Time advances only in {@link #advance}, {@link #runUntil} and {@link #runUntilConverged}, and while a conditional
+ * write waits until its topic is ready. Everything happens on the thread that makes these calls, including calls to
+ * subscribers. Other writes are applied at once. Use the cluster from one thread at a time, unless
  * {@linkplain #runByItself time runs by itself}.
  *
  * <pre>{@code

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** Checks the table of docs/guide/production.md, with the settings of that page and real processes. */
+/**
+ * Checks the table on two instances in docs/reference/deployment.md, with real processes and the settings of
+ * docs/guide/production.md.
+ */
 class TwoInstancesTest {
 
     private static final Path PAGE = Path.of("../../docs/guide/production.md");
