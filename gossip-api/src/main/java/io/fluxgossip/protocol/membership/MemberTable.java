@@ -38,6 +38,16 @@ final class MemberTable {
     private int strangerCount;
     private int revision;
 
+    /** What has come of replacing the connection to a silent member. */
+    enum Renewal {
+        /** No replacement is under way: none was needed, the member has answered, or it could not be dialled. */
+        NONE,
+        /** A replacement has been dialled, and no hello has arrived yet. */
+        DIALLED,
+        /** The member has sent a hello, but no answer. The transport of a node that hangs may complete handshakes. */
+        HELLO_ONLY
+    }
+
     /** The state of one member, and what this node has observed of it. */
     static final class Row {
         private MemberState memberState;
@@ -67,11 +77,7 @@ final class MemberTable {
         /** Whether only this node has accused the member, while it received no messages. That is not gossiped. */
         private boolean isPrivate;
 
-        /**
-         * Whether the member does not answer although it can be dialled. Its hello is no sign of life then: the
-         * transport of a node that hangs may still complete handshakes.
-         */
-        private boolean isSilentThoughDiallable;
+        private Renewal renewal = Renewal.NONE;
 
         /** The incarnation of this node that the member is known to have received; -1 if none. */
         private long deliveredIncarnation = -1;
@@ -137,12 +143,12 @@ final class MemberTable {
             return (memberState.state() == MemberStatus.SUSPECTED && !isPrivate) || refutedMillis >= millis;
         }
 
-        boolean isSilentThoughDiallable() {
-            return isSilentThoughDiallable;
+        Renewal renewal() {
+            return renewal;
         }
 
-        void setSilentThoughDiallable(boolean value) {
-            isSilentThoughDiallable = value;
+        void setRenewal(Renewal renewal) {
+            this.renewal = renewal;
         }
 
         boolean isPrivate() {

@@ -212,8 +212,8 @@ public final class Membership {
      * member. Returns whether the peer was unexpected: neither a present member nor reported by one.
      */
     public boolean onHello(MemberState peerState) {
-        MemberTable.Row row = table.get(peerState.member());
-        boolean isSignOfLife = row == null || !row.isSilentThoughDiallable();
+        probes.onHello(peerState.member());
+        boolean isSignOfLife = !probes.mayHang(peerState.member());
         boolean isUnexpected = gossip.onHello(peerState, isSignOfLife);
         if (isSignOfLife) {
             recordMessage();

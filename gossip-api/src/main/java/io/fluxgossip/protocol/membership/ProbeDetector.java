@@ -4,6 +4,7 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Timer;
+import io.fluxgossip.protocol.membership.MemberTable.Renewal;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.membership.ProbeAttempt.Action;
 import io.fluxgossip.protocol.membership.ProbeAttempt.Pace;
@@ -255,6 +256,8 @@ final class ProbeDetector {
             health.worsen();
         }
         if (probe.isFinal) {
+            // Without a hello so far, the dial has failed. The transport does not report that for a replacement.
+            advanceRenewal(peer, Renewal.DIALLED, Renewal.NONE);
             suspicions.suspectOrFail(peer, /* isFinal= */ true, probe.isReceiving());
         } else {
             suspect(peer, probe);
@@ -277,7 +280,7 @@ final class ProbeDetector {
      * helpers at once, and an ordinary one has at most two attempts left.
      */
     void onUnreachable(NodeId peer) {
-        setSilentThoughDiallable(peer, false);
+        endRenewal(peer);
         Row row = table.get(peer);
         if (row != null && row.isPresent()) {
             Probe probe = probes.computeIfAbsent(peer, unknown -> new Probe(/* isFinal= */ false, row));
@@ -301,7 +304,7 @@ final class ProbeDetector {
      * its "left" to some members only.
      */
     void onConnectionRefused(NodeId peer) {
-        setSilentThoughDiallable(peer, false);
+        endRenewal(peer);
         Row row = table.get(peer);
         if (row == null || !row.isPresent()) {
             return;
@@ -351,7 +354,7 @@ final class ProbeDetector {
             messenger.redial(peer);
         }
         if (plan.contains(Action.RENEW)) {
-            setSilentThoughDiallable(peer, true);
+            advanceRenewal(peer, Renewal.NONE, Renewal.DIALLED);
             messenger.renewIfSilent(peer, probe.attemptStartMillis);
         }
         if (plan.contains(Action.PING)) {
@@ -367,10 +370,17 @@ final class ProbeDetector {
         armTimeout(peer, probe);
     }
 
-    private void setSilentThoughDiallable(NodeId member, boolean value) {
+    private void advanceRenewal(NodeId member, Renewal from, Renewal to) {
+        Row row = table.get(member);
+        if (row != null && row.renewal() == from) {
+            row.setRenewal(to);
+        }
+    }
+
+    private void endRenewal(NodeId member) {
         Row row = table.get(member);
         if (row != null) {
-            row.setSilentThoughDiallable(value);
+            row.setRenewal(Renewal.NONE);
         }
     }
 
@@ -429,6 +439,17 @@ final class ProbeDetector {
 
     // Received messages
 
+    /** Records the first message on a connection, which does not end a probe. */
+    void onHello(NodeId peer) {
+        advanceRenewal(peer, Renewal.DIALLED, Renewal.HELLO_ONLY);
+    }
+
+    /** Returns whether a member has sent nothing but hellos since its silent connection was replaced. */
+    boolean mayHang(NodeId member) {
+        Row row = table.get(member);
+        return row != null && row.renewal() == Renewal.HELLO_ONLY;
+    }
+
     /** Ends the probe of a peer whose message has arrived, and sends the indirect acks that other peers wait for. */
     void onMessageFrom(NodeId peer) {
         onAnswered(peer);
@@ -439,7 +460,7 @@ final class ProbeDetector {
     }
 
     private void onAnswered(NodeId member) {
-        setSilentThoughDiallable(member, false);
+        endRenewal(member);
         Probe probe = probes.remove(member);
         if (probe != null && probe.attempts > 0 && !probe.isFinal && !probe.isUndiallable) {
             health.onLateAnswer();

@@ -46,6 +46,12 @@ class HungMemberTest {
         node.input(() -> node.membership.onHello(HELLO));
     }
 
+    private void hangUntilFailed() {
+        hangUntilRenewed(node);
+        receiveHello();
+        advanceUntilFailed(node);
+    }
+
     @Test
     void helloOnTheRenewedConnectionNeitherEndsTheSuspicionNorDelaysTheFailure() {
         MembershipFixture withoutHello = new MembershipFixture(Detection.probing(), "hung");
@@ -60,8 +66,7 @@ class HungMemberTest {
 
     @Test
     void failedMemberStaysFailedThroughFurtherHellos() {
-        hangUntilRenewed(node);
-        advanceUntilFailed(node);
+        hangUntilFailed();
 
         for (int dials = 0; dials < 10; dials++) {
             receiveHello();
@@ -82,8 +87,7 @@ class HungMemberTest {
 
     @Test
     void failedMemberThatResumesReturnsWithItsRefutation() {
-        hangUntilRenewed(node);
-        advanceUntilFailed(node);
+        hangUntilFailed();
         receiveHello();
 
         node.receive("hung", HELLO.refuting(node.stateOf("hung")));
@@ -93,9 +97,18 @@ class HungMemberTest {
 
     @Test
     void helloAfterAFailedDialEndsTheFailureAtOnce() {
+        hangUntilFailed();
+        node.input(() -> node.membership.onUnreachable(HUNG));
+
+        receiveHello();
+
+        assertThat(node.statusOf("hung")).isEqualTo(MemberStatus.ALIVE);
+    }
+
+    @Test
+    void helloAfterAnOutageWithoutAnyHandshakeEndsTheFailureAtOnce() {
         hangUntilRenewed(node);
         advanceUntilFailed(node);
-        node.input(() -> node.membership.onUnreachable(HUNG));
 
         receiveHello();
 
