@@ -45,7 +45,7 @@ final class TlsRecipes {
         // docs begin
         keys.replace(old, fresh); // accepted
         keys.replace(fresh, old); // used
-        keys.replace(fresh); // the old one is worth nothing any more
+        keys.replace(fresh); // new connections with the old key are refused
         // docs end
     }
 }
