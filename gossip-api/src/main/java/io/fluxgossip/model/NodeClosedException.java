@@ -1,7 +1,8 @@
 package io.fluxgossip.model;
 
 /**
- * Thrown if the node has been closed. Nothing was written, unless the call was waiting for acknowledgements, or was a {@code putAll} under way.
+ * Thrown if the node has been closed. Nothing was written, unless the call was waiting for acknowledgements, or was a
+ * {@code putAll} under way.
  */
 public final class NodeClosedException extends GossipException {
 

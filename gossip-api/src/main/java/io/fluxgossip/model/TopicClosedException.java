@@ -1,7 +1,8 @@
 package io.fluxgossip.model;
 
 /**
- * Thrown if the topic has been closed on this node. Nothing was written, unless the call was waiting for acknowledgements, or was a {@code putAll} under way.
+ * Thrown if the topic has been closed on this node. Nothing was written, unless the call was waiting for
+ * acknowledgements, or was a {@code putAll} under way.
  */
 public final class TopicClosedException extends GossipException {
 
