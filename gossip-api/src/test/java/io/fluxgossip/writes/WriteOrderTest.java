@@ -111,6 +111,18 @@ class WriteOrderTest {
     }
 
     @Test
+    void putIfAbsentEmitsTheValueThatItHasSeenAndStaysAheadOfALaterRemove() {
+        becomeReady();
+        topic.put("k", "first").block(LIMIT);
+        CompletableFuture<String> present = new CompletableFuture<>();
+
+        writeWhileBusy(Stream.of(topic.putIfAbsent("k", "second").doOnNext(present::complete), topic.remove("k")));
+
+        assertThat(present).isCompletedWithValue("first");
+        assertThat(topic.containsKey("k")).isFalse();
+    }
+
+    @Test
     void repeatedUpdateStaysAheadOfALaterPut() {
         becomeReady();
 

@@ -315,6 +315,34 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
                         .map(Held::version);
     }
 
+    /**
+     * Emits the value that the condition has seen. Reading the key afterwards could find it removed, and a second
+     * attempt would then overtake later writes of the caller.
+     */
+    @Override
+    public Mono<V> putIfAbsent(K key, V value) {
+        return Mono.defer(() -> {
+            Absence absence = new Absence();
+            return whenReady(caller -> inlet.write(caller, codec.encodeWrite(key, value, null, absence)))
+                    .then(Mono.<V>empty())
+                    .onErrorResume(
+                            WriteConflictException.class,
+                            conflict -> Mono.justOrEmpty(absence.present).map(codec::decodeValue));
+        });
+    }
+
+    /** The condition that a key has no value. It keeps the entry for which it has failed. */
+    private static final class Absence implements Predicate<@Nullable Entry> {
+        private volatile @Nullable Entry present;
+
+        @Override
+        public boolean test(@Nullable Entry held) {
+            boolean isAbsent = held == null || !held.isShown();
+            present = isAbsent ? null : held;
+            return isAbsent;
+        }
+    }
+
     @Override
     public Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
         return BatchWriter.<Map.Entry<K, V>, PendingWrite>write(entries, codec::encodeWrite, inlet::writeAll, limits());
