@@ -194,14 +194,18 @@ public interface GossipNode extends Disposable, AutoCloseable {
         return leave().timeout(within);
     }
 
-    /** Closes the node at once, without waiting until it is closed. What no other member has received is lost. */
+    /**
+     * Closes the node at once, without waiting until it is closed. What no other member has received is lost, and
+     * writes that have not been applied may fail.
+     */
     @Override
     void dispose();
 
     /**
-     * Closes the node at once, and returns when the port and the files are free and durable topics are stored, after 10
-     * s at most. For {@code try (GossipNode node = ...)}. On a thread that must not block, such as an event loop, it
-     * returns immediately; {@link #onDispose} completes when the node is closed.
+     * Applies the writes that were made before, closes the node without a handover, and returns when the port and the
+     * files are free and durable topics are stored, after 10 s at most. For {@code try (GossipNode node = ...)}. On a
+     * thread that must not block, such as an event loop, it returns immediately; {@link #onDispose} completes when the
+     * node is closed. Conditional writes that wait for a topic that is not ready fail.
      */
     @Override
     default void close() {

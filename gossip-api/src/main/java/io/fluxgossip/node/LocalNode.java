@@ -48,9 +48,9 @@ import reactor.util.Loggers;
  * The implementation of {@link GossipNode} for a node that has started. It forwards most calls to the parts of its
  * {@link Engine}, and implements the shutdown.
  *
- * <p>{@link #dispose} closes the node at once, and {@link #close} also waits for that. {@link #leave()} first does
- * a <i>handover</i>, which waits until other members hold this node's entries, and announces the leave to the
- * peers.
+ * <p>{@link #dispose} closes the node at once. {@link #close} first lets the writes that wait in front of the loop
+ * pass, and waits for the end. {@link #leave()} also does a <i>handover</i>, which waits until other members hold this
+ * node's entries, and announces the leave to the peers.
  */
 final class LocalNode implements GossipNode, SharedTopics {
 
@@ -66,8 +66,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     private final Transport.Listener listener;
     private final Disposable seedSearch;
     private final Candidates candidates;
-    private final AtomicBoolean closing = new AtomicBoolean();
+    private final AtomicBoolean hasDisposed = new AtomicBoolean();
     private final OneTimeSignal closed = new OneTimeSignal();
+
+    /** Whether {@link #close} has been called. It disposes the node when the earlier writes have been submitted. */
+    private volatile boolean isCloseRequested;
 
     /** Whether a handover has confirmed that other members hold all entries of this node. */
     private volatile boolean handedOver;
@@ -308,7 +311,7 @@ final class LocalNode implements GossipNode, SharedTopics {
     /** Closes the port and the journal concurrently, so that a slow disk does not keep the port in use. */
     @Override
     public void dispose() {
-        if (closing.compareAndSet(false, true)) {
+        if (hasDisposed.compareAndSet(false, true)) {
             seedSearch.dispose();
             candidates.close();
             engine.close();
@@ -319,7 +322,10 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public void close() {
-        dispose();
+        if (!isDisposed()) {
+            isCloseRequested = true;
+            engine.topics().whenWritesSubmitted().onErrorComplete().subscribe(null, null, this::dispose);
+        }
         if (!engine.loop().awaitIfMayBlock(closed.asMono(), MAX_CLOSING_TIME.toMillis())) {
             LOG.warn("{} is still closing after {}: its journal or port may still be in use", id(), MAX_CLOSING_TIME);
         }
@@ -327,7 +333,7 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public boolean isDisposed() {
-        return closing.get();
+        return isCloseRequested || hasDisposed.get();
     }
 
     @Override

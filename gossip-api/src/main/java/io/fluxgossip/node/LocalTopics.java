@@ -368,6 +368,11 @@ public final class LocalTopics {
                 .toList()));
     }
 
+    /** Completes when the writes of the application so far have been submitted to the loop, for all topics. */
+    Mono<Void> whenWritesSubmitted() {
+        return forEach(name -> true, topic -> topic.inlet().whenCallsSubmitted());
+    }
+
     /** See {@link GossipNode#fingerprints}. */
     Mono<Map<String, Fingerprint>> fingerprints() {
         return loop.call(() -> {

@@ -90,7 +90,7 @@ final class TopicFactory {
 
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
-        Inlet inlet = pipeline.createInlet(spec.name(), journalBarrier);
+        Inlet inlet = pipeline.createInlet(spec.name(), gate, journalBarrier);
         WriteReceipts receipts =
                 new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);

@@ -138,6 +138,16 @@ public final class ReadyGate {
         });
     }
 
+    /** Returns whether the topic is ready, and writes that have waited for that have yet to be started. */
+    public boolean isStartingWrites() {
+        return isOpen && !writes.isIdle();
+    }
+
+    /** Completes when {@link #isStartingWrites} has ended for the writes that wait at the subscription. */
+    public Mono<Void> whenWritesStarted() {
+        return Mono.defer(() -> isOpen ? writes.whenPassed() : Mono.empty());
+    }
+
     private Mono<Void> limitWait(Mono<Void> turn) {
         Mono<Long> stillNotReady =
                 Mono.delay(MAX_WAIT, loop.timers()).flatMap(due -> isOpen ? Mono.never() : Mono.just(due));

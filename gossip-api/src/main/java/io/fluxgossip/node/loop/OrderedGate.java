@@ -3,6 +3,7 @@ package io.fluxgossip.node.loop;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -11,8 +12,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Delays calls, and later starts them in their order, one after the other on one thread. The gate is open unless it was
- * closed more often than opened. A call passes an open gate at once, unless earlier calls of its thread have not been
- * started yet. Safe for any thread.
+ * closed more often than opened. A call passes an open gate at once, unless earlier calls of its caller have not been
+ * started yet. A caller is any object that identifies a sequence of calls, usually a thread. Safe for any thread.
  */
 public final class OrderedGate {
 
@@ -22,10 +23,10 @@ public final class OrderedGate {
     // Guarded by this object
 
     /** The waiting calls in their order, with their callers. Each holds permits of {@link WaitingCalls}. */
-    private final Map<MonoSink<Void>, Thread> waiting = new LinkedHashMap<>();
+    private final Map<MonoSink<Void>, Object> waiting = new LinkedHashMap<>();
 
-    /** The number of calls of each thread that wait or are being started. */
-    private final Map<Thread, Integer> countByCaller = new HashMap<>();
+    /** The number of calls of each caller that wait or are being started. */
+    private final Map<Object, Integer> countByCaller = new HashMap<>();
 
     private int closures;
 
@@ -70,7 +71,7 @@ public final class OrderedGate {
     }
 
     /** Returns whether a call of this caller has to wait. */
-    public boolean delays(Thread caller) {
+    public boolean delays(Object caller) {
         if (isIdle) {
             return false;
         }
@@ -87,19 +88,32 @@ public final class OrderedGate {
      *
      * @param limit bounds the wait, for example in time
      */
-    public <T> Mono<T> inTurn(Thread caller, Mono<T> call, UnaryOperator<Mono<Void>> limit) {
-        Mono<Void> turn = Mono.create(sink -> {
-            if (tryEnqueue(sink, caller)) {
+    public <T> Mono<T> inTurn(Object caller, Mono<T> call, UnaryOperator<Mono<Void>> limit) {
+        return limit.apply(turn(caller, () -> delays(caller))).then(call.publishOn(threads));
+    }
+
+    /** Returns whether a call waits here, or is being started. */
+    public synchronized boolean hasCalls() {
+        return !countByCaller.isEmpty();
+    }
+
+    /** Completes when the gate is open, and the calls that wait at the subscription have been started. */
+    public Mono<Void> whenPassed() {
+        return turn(this, () -> !isIdle);
+    }
+
+    private Mono<Void> turn(Object caller, BooleanSupplier hasToWait) {
+        return Mono.create(sink -> {
+            if (tryEnqueue(sink, caller, hasToWait)) {
                 sink.onCancel(() -> cancel(sink));
             } else {
                 sink.success();
             }
         });
-        return limit.apply(turn).then(call.publishOn(threads));
     }
 
-    private synchronized boolean tryEnqueue(MonoSink<Void> call, Thread caller) {
-        if (!delays(caller)) {
+    private synchronized boolean tryEnqueue(MonoSink<Void> call, Object caller, BooleanSupplier hasToWait) {
+        if (!hasToWait.getAsBoolean()) {
             return false;
         }
         waiting.put(call, caller);
@@ -108,18 +122,18 @@ public final class OrderedGate {
     }
 
     private synchronized void cancel(MonoSink<Void> call) {
-        Thread caller = waiting.remove(call);
+        Object caller = waiting.remove(call);
         if (caller != null) {
             countDown(caller);
         }
     }
 
-    private synchronized void countDown(Thread caller) {
-        countByCaller.computeIfPresent(caller, (thread, count) -> count == 1 ? null : count - 1);
+    private synchronized void countDown(Object caller) {
+        countByCaller.computeIfPresent(caller, (same, count) -> count == 1 ? null : count - 1);
     }
 
     private void startWaitingCalls() {
-        for (Map.Entry<MonoSink<Void>, Thread> next = takeNext(); next != null; next = takeNext()) {
+        for (Map.Entry<MonoSink<Void>, Object> next = takeNext(); next != null; next = takeNext()) {
             try {
                 WaitingCalls.deliverResult(next.getKey()::success);
             } catch (RuntimeException | Error ofCaller) {
@@ -131,7 +145,7 @@ public final class OrderedGate {
     }
 
     /** Removes the first waiting call. If there is none, or the gate has closed again, it ends the task instead. */
-    private synchronized Map.@Nullable Entry<MonoSink<Void>, Thread> takeNext() {
+    private synchronized Map.@Nullable Entry<MonoSink<Void>, Object> takeNext() {
         if (closures > 0 || waiting.isEmpty()) {
             isStarting = false;
             starter = null;
@@ -139,7 +153,7 @@ public final class OrderedGate {
             return null;
         }
         starter = Thread.currentThread();
-        Map.Entry<MonoSink<Void>, Thread> first =
+        Map.Entry<MonoSink<Void>, Object> first =
                 Map.Entry.copyOf(waiting.entrySet().iterator().next());
         waiting.remove(first.getKey());
         return first;

@@ -5,7 +5,6 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -25,9 +24,6 @@ final class CallOrder {
 
     /** Whether this thread is running the function of an update, which may wait for calls of its own. */
     private static final ThreadLocal<Boolean> IS_IN_FUNCTION = ThreadLocal.withInitial(() -> false);
-
-    /** Time for which the end of a topic or node waits for the function of an update, which may block. */
-    private static final Duration MAX_WAIT_AT_END = Duration.ofSeconds(2);
 
     /** @param key null for a call that is about no single key */
     record Caller(Thread thread, String topic, @Nullable Bytes key) {}
@@ -119,18 +115,13 @@ final class CallOrder {
         }
     }
 
-    /** Completes when the calls that wait here have been submitted to the loop, and their updates have ended. */
-    Mono<Void> whenSubmitted() {
-        if (isIdle()) {
-            return Mono.empty();
-        }
-        return Mono.defer(() -> Mono.when(gates.entrySet().stream()
-                        .map(gate -> gate.getValue().inTurn(gate.getKey(), Mono.empty(), turn -> turn))
-                        .toList()))
+    /** Completes when the calls that wait here have been passed on, and their updates have ended. */
+    Mono<Void> whenPassed() {
+        return Mono.defer(() -> Mono.when(
+                        gates.values().stream().map(OrderedGate::whenPassed).toList()))
                 .then(Mono.defer(() -> Mono.when(queuedUpdates.values().stream()
                         .map(OneTimeSignal::asMono)
-                        .toList())))
-                .take(MAX_WAIT_AT_END, loop.timers());
+                        .toList())));
     }
 
     private static <T> Mono<T> afterSubscription(Mono<T> call, Runnable action) {

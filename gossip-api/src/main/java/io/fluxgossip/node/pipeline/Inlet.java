@@ -7,6 +7,7 @@ import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.CallSequence;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OrderedGate;
@@ -18,6 +19,7 @@ import io.fluxgossip.protocol.Written;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.Store;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,12 +33,27 @@ import reactor.util.retry.Retry;
 
 /**
  * The entry point for the application's calls to one topic. It accepts them from any thread, until the topic or the
- * node is closed.
+ * node is closed. On its way to the loop a call may wait in three queues, in this order:
+ *
+ * <ol>
+ *   <li>A conditional write waits at the {@link ReadyGate} until the topic is ready.
+ *   <li>{@link CallOrder} delays a call that has to follow an earlier one of its thread.
+ *   <li>All calls wait while the topic is being read from its journal.
+ * </ol>
+ *
+ * <p>Each way to close a topic or node, except {@code dispose}, waits for all of them through {@link
+ * #whenCallsSubmitted}.
  */
 public final class Inlet {
 
     /** Number of times that an update is repeated after a conflict, before it fails with the last one. */
     private static final int MAX_RETRIES = 10_000;
+
+    /**
+     * Time for which the end of a topic or node waits for earlier calls. They may wait for the function of an update,
+     * which can block, or for a slow disk.
+     */
+    private static final Duration MAX_WAIT_AT_END = Duration.ofSeconds(5);
 
     private final Loop loop;
     private final GossipCore core;
@@ -51,6 +68,7 @@ public final class Inlet {
 
     private final WaitingCalls.Account callsAwaitingLoop;
     private final WaitingCalls.Account callsAwaitingOpening;
+    private final ReadyGate readiness;
     private final CallOrder order;
     private final CallSequence sequence = new CallSequence();
 
@@ -89,6 +107,7 @@ public final class Inlet {
             Telemetry telemetry,
             CallOrder order,
             String topic,
+            ReadyGate readiness,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         this.loop = loop;
         this.core = core;
@@ -99,6 +118,7 @@ public final class Inlet {
         this.writesAwaitingJournal = new WaitingCalls().newAccount(subject);
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
         this.callsAwaitingOpening = loop.parkedCalls().newAccount(subject);
+        this.readiness = readiness;
         this.order = order;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
     }
@@ -120,7 +140,7 @@ public final class Inlet {
     /** Applies a write to which another thread may have subscribed, in the order of the writes of that caller. */
     public Mono<Version> write(Thread caller, PendingWrite pending) {
         int permits = WaitingCalls.permitsFor(bytesOf(pending));
-        Mono<Version> write = applyAndAwaitJournal(() -> apply(pending), permits);
+        Mono<Version> write = applyAndAwaitJournal(caller, () -> apply(pending), permits);
         return observe(operation(pending.value() == null), inTurn(caller, pending.key(), permits, write));
     }
 
@@ -131,11 +151,12 @@ public final class Inlet {
      * @param bytes size of the key and value, which is charged to the limit on waiting calls
      */
     public Mono<Version> write(Bytes key, Supplier<@Nullable PendingWrite> pending, int bytes) {
+        Thread caller = Thread.currentThread();
         return inTurn(
-                Thread.currentThread(),
+                caller,
                 key,
                 WaitingCalls.permitsFor(bytes),
-                attempt(new Attempt(/* isRemoval= */ false, bytes, pending), () -> {}));
+                attempt(caller, new Attempt(/* isRemoval= */ false, bytes, pending), () -> {}));
     }
 
     /**
@@ -151,7 +172,7 @@ public final class Inlet {
                 .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure());
         Mono<Version> update = order.update(
                 new CallOrder.Caller(caller, topic, key),
-                onApplied -> Mono.defer(() -> updateOnce(key, store, change, onApplied))
+                onApplied -> Mono.defer(() -> updateOnce(caller, key, store, change, onApplied))
                         .retryWhen(afterConflict));
         return inTurn(caller, key, WaitingCalls.permitsFor(key.size()), update);
     }
@@ -160,14 +181,18 @@ public final class Inlet {
      * A function that writes nothing, or throws, may have missed a queued write of its caller. That is a conflict too.
      */
     private Mono<Version> updateOnce(
-            Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change, Runnable onApplied) {
+            Thread caller,
+            Bytes key,
+            Store store,
+            Function<@Nullable Entry, @Nullable Attempt> change,
+            Runnable onApplied) {
         boolean mayMissWrites = callsAwaitingLoop.hasWaitingCalls();
         Entry read = store.get(key);
         Mono<Version> withoutWrite = Mono.empty();
         try {
             Attempt attempt = CallOrder.<@Nullable Attempt>runFunction(() -> change.apply(read));
             if (attempt != null) {
-                return attempt(attempt, onApplied);
+                return attempt(caller, attempt, onApplied);
             }
         } catch (RuntimeException failure) {
             withoutWrite = Mono.error(failure);
@@ -176,7 +201,7 @@ public final class Inlet {
             requireUnchanged(read, store.get(key));
             return true;
         };
-        return mayMissWrites ? submit(check, 1).then(withoutWrite) : withoutWrite;
+        return mayMissWrites ? submit(caller, check, 1).then(withoutWrite) : withoutWrite;
     }
 
     /** Throws a {@link WriteConflictException} if the entry of a key is no longer the one that an update has read. */
@@ -186,7 +211,7 @@ public final class Inlet {
         }
     }
 
-    private Mono<Version> attempt(Attempt attempt, Runnable onApplied) {
+    private Mono<Version> attempt(Thread caller, Attempt attempt, Runnable onApplied) {
         Callable<Optional<Version>> input = () -> {
             Optional<Version> version = Optional.ofNullable(attempt.write.get()).map(this::apply);
             onApplied.run();
@@ -194,7 +219,7 @@ public final class Inlet {
         };
         return observe(
                 operation(attempt.isRemoval),
-                applyAndAwaitJournal(input, WaitingCalls.permitsFor(attempt.bytes))
+                applyAndAwaitJournal(caller, input, WaitingCalls.permitsFor(attempt.bytes))
                         .flatMap(Mono::justOrEmpty));
     }
 
@@ -204,11 +229,12 @@ public final class Inlet {
      * progress at most.
      */
     public Mono<Integer> writeAll(List<PendingWrite> batch) {
-        return inTurn(Thread.currentThread(), null, 0, applyAndAwaitJournal(() -> applyAllOrFail(batch), 0));
+        Thread caller = Thread.currentThread();
+        return inTurn(caller, null, 0, applyAndAwaitJournal(caller, () -> applyAllOrFail(batch), 0));
     }
 
-    private <T> Mono<T> applyAndAwaitJournal(Callable<T> input, int permits) {
-        Mono<T> applied = submit(input, permits);
+    private <T> Mono<T> applyAndAwaitJournal(Thread caller, Callable<T> input, int permits) {
+        Mono<T> applied = submit(caller, input, permits);
         Supplier<Mono<Void>> journal = journalBarrier;
         return journal == null
                 ? applied
@@ -223,7 +249,10 @@ public final class Inlet {
      * @param permits see {@link Loop#callUpdate}
      */
     public <T> Mono<T> call(Callable<T> input, int permits) {
-        return Mono.defer(() -> inTurn(Thread.currentThread(), null, permits, submit(input, permits)));
+        return Mono.defer(() -> {
+            Thread caller = Thread.currentThread();
+            return inTurn(caller, null, permits, submit(caller, input, permits));
+        });
     }
 
     /** Accepts a call unless the topic is being closed, and has it wait for the earlier calls of its thread. */
@@ -237,14 +266,11 @@ public final class Inlet {
                 : order.inTurn(new CallOrder.Caller(caller, topic, key), callsAwaitingLoop, permits, call);
     }
 
-    private <T> Mono<T> submit(Callable<T> input, int permits) {
+    private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
         Mono<T> call = loop.callUpdate(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits);
         return opening.isIdle()
                 ? call
-                : Mono.defer(() -> opening.inTurn(
-                        Thread.currentThread(),
-                        call,
-                        turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock)));
+                : opening.inTurn(caller, call, turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock));
     }
 
     private <T> T callIfWritable(Callable<T> input) throws Exception {
@@ -312,14 +338,40 @@ public final class Inlet {
     }
 
     /**
+     * Completes when the calls that were made before have left all queues in front of the loop, or after {@link
+     * #MAX_WAIT_AT_END}. Conditional writes to a topic that is not ready are not awaited.
+     */
+    public Mono<Void> whenCallsSubmitted() {
+        return whenCallsSubmitted(() -> {});
+    }
+
+    /** @param onAllAccepted runs when no earlier call has yet to pass the check whether this topic is closed */
+    private Mono<Void> whenCallsSubmitted(Runnable onAllAccepted) {
+        return Mono.defer(() -> {
+            if (!readiness.isStartingWrites() && order.isIdle() && !opening.hasCalls()) {
+                return Mono.fromRunnable(onAllAccepted);
+            }
+            return readiness
+                    .whenWritesStarted()
+                    .then(Mono.fromRunnable(onAllAccepted))
+                    .then(order.whenPassed())
+                    .then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()))
+                    .take(MAX_WAIT_AT_END, loop.timers());
+        });
+    }
+
+    /**
      * Fails new calls with a {@link TopicClosedException}, also if the topic is opened again. Completes when a task
      * that is submitted to the loop follows the last write.
      */
     public Mono<Void> stopAcceptingCalls() {
+        return whenCallsSubmitted(this::beginClosing).doOnTerminate(() -> loop.run(this::onClosed));
+    }
+
+    private void beginClosing() {
         if (state == State.OPEN) {
             state = State.CLOSING;
         }
-        return order.whenSubmitted().doOnTerminate(() -> loop.run(this::onClosed));
     }
 
     /** Called within the loop when the core has opened the topic. */

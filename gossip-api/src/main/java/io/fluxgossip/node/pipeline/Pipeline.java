@@ -3,6 +3,7 @@ package io.fluxgossip.node.pipeline;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
+import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.Answered;
@@ -100,13 +101,8 @@ public final class Pipeline implements Effect.Handler {
      * @param journalBarrier supplies a signal that delays the result of a write until the journal has stored it, or
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
-    public Inlet createInlet(String topic, @Nullable Supplier<Mono<Void>> journalBarrier) {
-        return new Inlet(loop, core, telemetry, callOrder, topic, journalBarrier);
-    }
-
-    /** Completes when the earlier writes of the application have been submitted to the loop. */
-    public Mono<Void> whenWritesSubmitted() {
-        return Mono.defer(callOrder::whenSubmitted);
+    public Inlet createInlet(String topic, ReadyGate readiness, @Nullable Supplier<Mono<Void>> journalBarrier) {
+        return new Inlet(loop, core, telemetry, callOrder, topic, readiness, journalBarrier);
     }
 
     // In: frames of peers, on the thread of their connection
