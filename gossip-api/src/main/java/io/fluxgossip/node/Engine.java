@@ -348,7 +348,7 @@ public final class Engine implements Transport.Host {
      * @return completes empty on success; emits a description of what the members lack if the time runs out
      */
     Mono<String> handOver(@Nullable Duration timeout) {
-        return topics.whenWritesSubmitted().then(Mono.defer(() -> {
+        return topics.submitWaitingWrites().then(Mono.defer(() -> {
             loop.submit(() -> healthMonitor.onLeaving(loop.now()));
             loop.submitInput(core::handOver);
             return handovers.ofAllTopics(timeout);

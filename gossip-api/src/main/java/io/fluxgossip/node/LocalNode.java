@@ -159,6 +159,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public void setStarting(boolean isStarting) {
+        engine.topics().setApplicationStarting(isStarting);
+    }
+
+    @Override
     public void checkConsistency() {
         engine.checkConsistency();
     }
@@ -324,7 +329,7 @@ final class LocalNode implements GossipNode, SharedTopics {
     public void close() {
         if (!isDisposed()) {
             isCloseRequested = true;
-            engine.topics().whenWritesSubmitted().onErrorComplete().subscribe(null, null, this::dispose);
+            engine.topics().submitWaitingWrites().onErrorComplete().subscribe(null, null, this::dispose);
         }
         if (!engine.loop().awaitIfMayBlock(closed.asMono(), MAX_CLOSING_TIME.toMillis())) {
             LOG.warn("{} is still closing after {}: its journal or port may still be in use", id(), MAX_CLOSING_TIME);

@@ -206,6 +206,7 @@ public final class LocalTopics {
                 spec,
                 content,
                 gate,
+                checks.mayHoldBackNewTopic(),
                 durableTopics.journalBarrier(spec.config()),
                 whenLoaded(content).then(leave(spec.name())));
     }
@@ -368,9 +369,13 @@ public final class LocalTopics {
                 .toList()));
     }
 
-    /** Completes when the writes of the application so far have been submitted to the loop, for all topics. */
-    Mono<Void> whenWritesSubmitted() {
-        return forEach(name -> true, topic -> topic.inlet().whenCallsSubmitted());
+    /**
+     * Prepares the end of the node. Completes when the writes of the application so far have been submitted to the
+     * loop. They no longer wait for the checks of their topics.
+     */
+    Mono<Void> submitWaitingWrites() {
+        return Mono.<Void>fromRunnable(pipeline::stopWaitingForChecks)
+                .then(forEach(name -> true, topic -> topic.inlet().whenCallsSubmitted()));
     }
 
     /** See {@link GossipNode#fingerprints}. */
@@ -394,12 +399,17 @@ public final class LocalTopics {
         topics.values().forEach(LocalTopic::requestCleanup);
     }
 
+    void setApplicationStarting(boolean isStarting) {
+        checks.setApplicationStarting(isStarting);
+    }
+
     boolean isNodeHeldBack() {
         return checks.isNodeHeldBack();
     }
 
     /** Releases the heap budget of all topics and fails the calls that wait for them, because the node is closed. */
     void close() {
+        pipeline.stopWaitingForChecks();
         topics.values().forEach(topic -> topic.replica().releaseBudget());
         topics.values()
                 .forEach(topic ->

@@ -28,6 +28,12 @@ public interface SharedTopics {
 
     boolean isObserver();
 
+    /**
+     * Sets whether the application is still opening the topics with which it starts. A strict node may hold back each
+     * topic that is opened meanwhile, even if {@code ready()} has completed for earlier ones.
+     */
+    void setStarting(boolean isStarting);
+
     /** Sets a reason of health that leaves the state as it is; null removes that of the subject. */
     void setRemark(String subject, @Nullable String reason);
 }

@@ -77,6 +77,7 @@ final class TopicFactory {
      *
      * @param content the stored content, which supplies the replica; null if the journal has nothing of the topic
      * @param gate opens when the topic is ready
+     * @param mayBeHeldBack whether the node is strict and has never been ready
      * @param journalBarrier supplies the signal of the journal that the result of a write waits for; null if the topic
      *     is not durable
      * @param leave hands the entries over and closes the topic, after it has stopped accepting calls
@@ -85,12 +86,13 @@ final class TopicFactory {
             TopicSpec<K, V> spec,
             @Nullable JournalContent content,
             ReadyGate gate,
+            boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier,
             Mono<Void> leave) {
 
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
-        Inlet inlet = pipeline.createInlet(spec.name(), gate, journalBarrier);
+        Inlet inlet = pipeline.createInlet(spec.name(), gate, mayBeHeldBack, journalBarrier);
         WriteReceipts receipts =
                 new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);

@@ -64,7 +64,7 @@ final class VirtualTime {
         while (!condition.getAsBoolean()) {
             Runnable due = nextUntil(end);
             if (due == null) {
-                micros = end;
+                micros = Math.max(micros, end); // A task may have advanced the time itself.
                 return;
             }
             due.run();

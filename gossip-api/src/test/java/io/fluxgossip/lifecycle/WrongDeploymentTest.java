@@ -265,17 +265,32 @@ class WrongDeploymentTest {
     }
 
     @Test
-    void earlyWritesOfTheWrongVersionDoNotMakeTheOnlyHolderGiveWay() {
+    void someWritesOfTheWrongVersionDoNotMakeTheOnlyHolderGiveWay() {
+        TopicSpec<String, long[]> arrays = TopicSpec.of("t", Codec.utf8(), Codec.json(long[].class));
         Topic<String, Long> old = cluster.node("n1").topic(NUMBERS);
         IntStream.range(0, 100).forEach(i -> old.put("k" + i, 1L).block());
         old.changes().subscribe();
         cluster.advance(ofSeconds(5));
+        GossipNode lenient = start("lenient", false);
+        IntStream.range(0, 10)
+                .forEach(i -> lenient.topic(arrays).put("new" + i, new long[2]).block());
+        cluster.advance(ofSeconds(5));
         GossipNode node = start("new", true);
-        Topic<String, long[]> wrong = node.topic(TopicSpec.of("t", Codec.utf8(), Codec.json(long[].class)));
-
-        IntStream.range(0, 10).forEach(i -> wrong.put("new" + i, new long[2]).block());
+        node.topic(arrays);
 
         assertThat(becomesReady(node)).isFalse();
+    }
+
+    @Test
+    void readinessOfEarlierTopicsReleasesNoTopicThatWasOpenedMeanwhile() {
+        fill(0, 10);
+        GossipNode node = start("new", true);
+        node.topic(TopicSpec.counter("other", Codec.utf8()));
+        CompletableFuture<Void> ofFirstTopic = node.ready().toFuture();
+        node.topic(NUMBERS);
+
+        assertThat(becomesReady(node)).isFalse();
+        assertThat(ofFirstTopic).isCompleted();
     }
 
     @Test

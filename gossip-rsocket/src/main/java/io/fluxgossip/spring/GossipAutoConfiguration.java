@@ -79,6 +79,11 @@ public final class GossipAutoConfiguration {
         return new TopicRegistrar(beans);
     }
 
+    @Bean
+    static BeanCreation gossipBeanCreation() {
+        return new BeanCreation();
+    }
+
     /** Spring Boot 3 adds module beans to its mapper. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "com.fasterxml.jackson.databind.ObjectMapper")

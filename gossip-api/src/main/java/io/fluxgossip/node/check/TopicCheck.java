@@ -90,9 +90,12 @@ final class TopicCheck {
             assert loop.isWithin();
             topic.codec().setFailureListener(this::request);
             topic.foreignEntries().setListener(this::request);
-            boolean isOnTrial =
-                    node.mayHoldBack() && !node.core.holders(topic.name()).isEmpty();
+            boolean isOnTrial = topic.inlet().mayBeHeldBack()
+                    && !node.core.holders(topic.name()).isEmpty();
             phase = isOnTrial ? Phase.ON_TRIAL : Phase.ADMITTED;
+            if (!isOnTrial) {
+                holdBack(null);
+            }
             check();
             return isOnTrial ? admitted.asMono() : Mono.empty();
         });
@@ -198,11 +201,11 @@ final class TopicCheck {
             return;
         }
         isUnreadable = verdict.isUnreadable;
-        if (topic.inlet().isHeldBack() && verdict.lacksAnswers && node.mayHoldBack()) {
+        if (topic.inlet().isHeldBack() && verdict.lacksAnswers) {
             checkIn(SHORT_PAUSE_MILLIS);
             return;
         }
-        if (phase == Phase.ON_TRIAL && verdict.holdsBack && node.mayHoldBack()) {
+        if (phase == Phase.ON_TRIAL && verdict.holdsBack) {
             String reason = "topic '" + topic.name() + "' is held back: " + verdict.fault + REMEDY;
             holdBack(reason);
             report(reason);
@@ -235,7 +238,7 @@ final class TopicCheck {
     }
 
     private void holdBack(@Nullable String reason) {
-        topic.inlet().holdBack(reason);
+        topic.inlet().onChecked(reason);
         node.setHeldBack(topic.name(), reason != null);
     }
 

@@ -16,8 +16,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Runs a {@link TopicCheck} for each open topic of a node, and knows whether the node may still be held back. That ends
- * for good with its first readiness, since all instances of a service may open a further topic at the same moment.
+ * Runs a {@link TopicCheck} for each open topic of a node, and decides which topics may be held back: those that
+ * a strict node opens before it is ready for the first time, or while its application is starting. Later topics are
+ * only reported, since all instances of a service may open one at the same moment.
  */
 public final class TopicChecks {
 
@@ -34,12 +35,17 @@ public final class TopicChecks {
 
     private final Map<String, TopicCheck> checks = new HashMap<>();
 
-    /** The open topics of a strict node that are not ready yet. */
+    /** The open topics that may be held back, and are not ready yet. */
     private final Set<String> unready = new HashSet<>();
 
     private final Set<String> heldBack = ConcurrentHashMap.newKeySet();
-    private long allReadyMillis = Long.MAX_VALUE;
-    private volatile boolean mayHoldBack;
+    private final boolean isStrict;
+
+    /** The time at which {@link #unready} became empty; {@link Long#MAX_VALUE} before that, and while it is not. */
+    private volatile long allReadyMillis = Long.MAX_VALUE;
+
+    private volatile boolean wasReady;
+    private volatile boolean isApplicationStarting;
 
     public TopicChecks(
             Loop loop, GossipCore core, HealthMonitor health, Members members, TopicSurvey survey, boolean isStrict) {
@@ -48,16 +54,14 @@ public final class TopicChecks {
         this.health = health;
         this.holders = new ServingHolders(loop, members, survey);
         this.decoding = Schedulers.fromExecutor(loop.delivery().threadsForApplication("check"));
-        this.mayHoldBack = isStrict;
+        this.isStrict = isStrict;
     }
 
     /** Returns the signal that a topic waits for after its entries have arrived; see {@link TopicCheck#admission}. */
     public Mono<Void> onOpened(LocalTopic<?, ?> topic) {
         assert loop.isWithin();
-        if (unready.isEmpty() && loop.now() - allReadyMillis >= READY_AFTER_MILLIS) {
-            onNodeReady();
-        }
-        if (mayHoldBack) {
+        if (topic.inlet().mayBeHeldBack()) {
+            allReadyMillis = Long.MAX_VALUE;
             unready.add(topic.name());
         }
         TopicCheck check = new TopicCheck(this, topic);
@@ -79,11 +83,18 @@ public final class TopicChecks {
 
     /** Called from any thread when {@code ready()} of the node completes. */
     public void onNodeReady() {
-        mayHoldBack = false;
+        wasReady = true;
     }
 
-    boolean mayHoldBack() {
-        return mayHoldBack;
+    /** See {@code SharedTopics.setStarting}. */
+    public void setApplicationStarting(boolean isStarting) {
+        isApplicationStarting = isStarting;
+    }
+
+    /** Returns whether a topic that is opened at this moment may be held back. Safe for any thread. */
+    public boolean mayHoldBackNewTopic() {
+        boolean hasBeenReady = wasReady || loop.now() - allReadyMillis >= READY_AFTER_MILLIS;
+        return isStrict && (isApplicationStarting || !hasBeenReady);
     }
 
     /**

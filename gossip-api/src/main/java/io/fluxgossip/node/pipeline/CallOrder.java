@@ -6,6 +6,7 @@ import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,28 +16,43 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Keeps the calls of each thread in order, although {@code update} is repeated after a conflict. The loop applies calls
- * in their order, but a repetition is a new call. So while an update is queued, the next write of its thread to its key
- * waits in front of the loop, and all further calls of that thread wait behind that one. Without this, n queued updates
- * of one key would also need n² attempts.
+ * Keeps the calls of each thread in order, although some have to wait in front of the loop. While a call waits here,
+ * all further calls of its thread wait behind it. A call waits for one of two things:
+ *
+ * <ul>
+ *   <li>The first check of its topic on a strict node; see {@link PendingChecks}.
+ *   <li>A queued {@code update} of its thread to its key. An update is repeated after a conflict, and the repetition is
+ *       a new call of the loop. Without this wait, n queued updates of one key would also need n² attempts.
+ * </ul>
+ *
+ * <p>The function of an update may wait for calls of its own, so these have an order apart from their thread's.
  */
 final class CallOrder {
 
-    /** Whether this thread is running the function of an update, which may wait for calls of its own. */
-    private static final ThreadLocal<Boolean> IS_IN_FUNCTION = ThreadLocal.withInitial(() -> false);
+    /** Identifies the run of an update's function on this thread; null outside such a function. */
+    private static final ThreadLocal<@Nullable Object> FUNCTION_RUN = new ThreadLocal<>();
 
-    /** @param key null for a call that is about no single key */
-    record Caller(Thread thread, String topic, @Nullable Bytes key) {}
+    /**
+     * The author and the subject of a call.
+     *
+     * @param sequence the thread, or the run of a function, among whose calls this one keeps its place
+     * @param key null for a call that is about no single key
+     */
+    record Caller(Object sequence, String topic, @Nullable Bytes key) {
+        static Caller of(Thread thread, String topic, @Nullable Bytes key) {
+            return new Caller(Objects.requireNonNullElse(FUNCTION_RUN.get(), thread), topic, key);
+        }
+    }
 
     private final Loop loop;
     private final Scheduler resultThreads;
 
-    // Both maps are empty unless the loop is busy.
+    // Both maps are empty unless the loop is busy or a check is pending.
 
     /** The end of each update that has not been applied when its subscription returned. */
     private final Map<Caller, OneTimeSignal> queuedUpdates = new ConcurrentHashMap<>();
 
-    private final Map<Thread, OrderedGate> gates = new ConcurrentHashMap<>();
+    private final Map<Object, OrderedGate> gates = new ConcurrentHashMap<>();
 
     CallOrder(Loop loop) {
         this.loop = loop;
@@ -48,45 +64,46 @@ final class CallOrder {
         return gates.isEmpty() && queuedUpdates.isEmpty();
     }
 
-    /** Returns a call that waits for its turn. The caller subscribes to it at once. */
-    <T> Mono<T> inTurn(Caller caller, WaitingCalls.Account account, int permits, Mono<T> call) {
-        if (IS_IN_FUNCTION.get()) {
-            return call;
-        }
-        OrderedGate gate = gates.get(caller.thread);
-        return gate == null || !gate.delays(caller.thread)
-                ? afterUpdate(caller, call)
-                : gate.inTurn(
-                        caller.thread,
-                        Mono.defer(() -> afterUpdate(caller, call)),
-                        turn -> account.withPermits(turn, permits, loop::mayBlock));
+    /**
+     * Returns a call that waits for its turn. The caller subscribes to it at once.
+     *
+     * @param check ends when the topic has been checked; null if the call need not wait for that
+     */
+    <T> Mono<T> inTurn(
+            Caller caller, @Nullable OneTimeSignal check, WaitingCalls.Account account, int permits, Mono<T> call) {
+        Mono<T> whenFirst = Mono.defer(() ->
+                after(check, caller, Mono.defer(() -> after(queuedUpdates.get(caller), caller, call))));
+        OrderedGate gate = gates.get(caller.sequence);
+        return gate == null || !gate.delays(caller.sequence)
+                ? whenFirst
+                : gate.inTurn(caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
     }
 
-    /** If the call has to wait for an update, this closes the gate of its thread until the call has been submitted. */
-    private <T> Mono<T> afterUpdate(Caller caller, Mono<T> call) {
-        OneTimeSignal update = queuedUpdates.get(caller);
-        if (update == null || update.hasHappened()) {
+    /** If the signal has yet to happen, this closes the gate of the caller until the call has been submitted. */
+    private <T> Mono<T> after(@Nullable OneTimeSignal signal, Caller caller, Mono<T> call) {
+        if (signal == null || signal.hasHappened()) {
             return call;
         }
         OneTimeSignal submitted = new OneTimeSignal();
-        submitted.asMono().subscribe(null, null, closeGate(caller.thread)::open);
-        return update.asMono()
+        submitted.asMono().subscribe(null, null, closeGate(caller.sequence)::open);
+        return signal.asMono()
                 .publishOn(resultThreads)
                 .doOnCancel(submitted::complete)
                 .then(afterSubscription(call.publishOn(resultThreads), submitted::complete));
     }
 
     /** The gate is closed within the atomic step, since an idle one may be removed at any time. */
-    private OrderedGate closeGate(Thread thread) {
-        return gates.compute(thread, (same, existing) -> {
-            OrderedGate gate = existing != null ? existing : new OrderedGate(resultThreads, () -> removeIfIdle(thread));
+    private OrderedGate closeGate(Object sequence) {
+        return gates.compute(sequence, (same, existing) -> {
+            OrderedGate gate =
+                    existing != null ? existing : new OrderedGate(resultThreads, () -> removeIfIdle(sequence));
             gate.close();
             return gate;
         });
     }
 
-    private void removeIfIdle(Thread thread) {
-        gates.computeIfPresent(thread, (same, gate) -> gate.isIdle() ? null : gate);
+    private void removeIfIdle(Object sequence) {
+        gates.computeIfPresent(sequence, (same, gate) -> gate.isIdle() ? null : gate);
     }
 
     /**
@@ -106,12 +123,12 @@ final class CallOrder {
     }
 
     static <T extends @Nullable Object> T runFunction(Supplier<T> function) {
-        boolean wasInFunction = IS_IN_FUNCTION.get();
-        IS_IN_FUNCTION.set(true);
+        Object outer = FUNCTION_RUN.get();
+        FUNCTION_RUN.set(new Object());
         try {
             return function.get();
         } finally {
-            IS_IN_FUNCTION.set(wasInFunction);
+            FUNCTION_RUN.set(outer);
         }
     }
 

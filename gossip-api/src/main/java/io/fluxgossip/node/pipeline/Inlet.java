@@ -10,6 +10,7 @@ import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.CallSequence;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.settings.Telemetry;
@@ -37,7 +38,8 @@ import reactor.util.retry.Retry;
  *
  * <ol>
  *   <li>A conditional write waits at the {@link ReadyGate} until the topic is ready.
- *   <li>{@link CallOrder} delays a call that has to follow an earlier one of its thread.
+ *   <li>{@link CallOrder} delays a call until a strict node has checked the topic, and a call that has to follow an
+ *       earlier one of its thread.
  *   <li>All calls wait while the topic is being read from its journal.
  * </ol>
  *
@@ -69,6 +71,11 @@ public final class Inlet {
     private final WaitingCalls.Account callsAwaitingLoop;
     private final WaitingCalls.Account callsAwaitingOpening;
     private final ReadyGate readiness;
+    private final PendingChecks checks;
+
+    /** Null unless this topic may be held back. */
+    private final PendingChecks.@Nullable Check firstCheck;
+
     private final CallOrder order;
     private final CallSequence sequence = new CallSequence();
 
@@ -106,8 +113,10 @@ public final class Inlet {
             GossipCore core,
             Telemetry telemetry,
             CallOrder order,
+            PendingChecks checks,
             String topic,
             ReadyGate readiness,
+            boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         this.loop = loop;
         this.core = core;
@@ -119,6 +128,8 @@ public final class Inlet {
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
         this.callsAwaitingOpening = loop.parkedCalls().newAccount(subject);
         this.readiness = readiness;
+        this.checks = checks;
+        this.firstCheck = mayBeHeldBack ? checks.newCheck() : null;
         this.order = order;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
     }
@@ -171,7 +182,7 @@ public final class Inlet {
                 .filter(WriteConflictException.class::isInstance)
                 .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure());
         Mono<Version> update = order.update(
-                new CallOrder.Caller(caller, topic, key),
+                CallOrder.Caller.of(caller, topic, key),
                 onApplied -> Mono.defer(() -> updateOnce(caller, key, store, change, onApplied))
                         .retryWhen(afterConflict));
         return inTurn(caller, key, WaitingCalls.permitsFor(key.size()), update);
@@ -255,15 +266,20 @@ public final class Inlet {
         });
     }
 
-    /** Accepts a call unless the topic is being closed, and has it wait for the earlier calls of its thread. */
+    /** Accepts a call unless the topic is being closed, and has it wait for its turn. */
     private <T> Mono<T> inTurn(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
         if (isClosed()) {
             return Mono.error(
                     loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
         }
-        return order.isIdle()
+        OneTimeSignal check = null;
+        if (firstCheck != null && firstCheck.delaysWrites()) {
+            readiness.queryMembersUnlessOpen();
+            check = firstCheck.await();
+        }
+        return check == null && order.isIdle()
                 ? call
-                : order.inTurn(new CallOrder.Caller(caller, topic, key), callsAwaitingLoop, permits, call);
+                : order.inTurn(CallOrder.Caller.of(caller, topic, key), check, callsAwaitingLoop, permits, call);
     }
 
     private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
@@ -342,18 +358,12 @@ public final class Inlet {
      * #MAX_WAIT_AT_END}. Conditional writes to a topic that is not ready are not awaited.
      */
     public Mono<Void> whenCallsSubmitted() {
-        return whenCallsSubmitted(() -> {});
-    }
-
-    /** @param onAllAccepted runs when no earlier call has yet to pass the check whether this topic is closed */
-    private Mono<Void> whenCallsSubmitted(Runnable onAllAccepted) {
         return Mono.defer(() -> {
             if (!readiness.isStartingWrites() && order.isIdle() && !opening.hasCalls()) {
-                return Mono.fromRunnable(onAllAccepted);
+                return Mono.empty();
             }
             return readiness
                     .whenWritesStarted()
-                    .then(Mono.fromRunnable(onAllAccepted))
                     .then(order.whenPassed())
                     .then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()))
                     .take(MAX_WAIT_AT_END, loop.timers());
@@ -362,10 +372,17 @@ public final class Inlet {
 
     /**
      * Fails new calls with a {@link TopicClosedException}, also if the topic is opened again. Completes when a task
-     * that is submitted to the loop follows the last write.
+     * that is submitted to the loop follows the last write. That write may wait behind one to another topic, whose
+     * check goes on.
      */
     public Mono<Void> stopAcceptingCalls() {
-        return whenCallsSubmitted(this::beginClosing).doOnTerminate(() -> loop.run(this::onClosed));
+        endFirstCheck();
+        return readiness
+                .whenWritesStarted()
+                .then(Mono.fromRunnable(this::beginClosing))
+                .then(checks.whenAwaitedChecksEnd())
+                .then(whenCallsSubmitted())
+                .doOnTerminate(() -> loop.run(this::onClosed));
     }
 
     private void beginClosing() {
@@ -381,16 +398,31 @@ public final class Inlet {
 
     public void onClosed() {
         state = State.CLOSED;
+        endFirstCheck();
     }
 
     public boolean isClosed() {
         return state != State.OPEN;
     }
 
-    /** Makes calls fail with this reason; null ends that. */
-    public void holdBack(@Nullable String reason) {
+    /** Returns whether the topic was opened on a strict node that had never been ready. */
+    public boolean mayBeHeldBack() {
+        return firstCheck != null;
+    }
+
+    /**
+     * Records the result of a check, and lets the calls go on that wait for it. Calls fail unless the reason is null.
+     */
+    public void onChecked(@Nullable String reasonToHoldBack) {
         assert loop.isWithin();
-        heldBackReason = reason;
+        heldBackReason = reasonToHoldBack;
+        endFirstCheck();
+    }
+
+    private void endFirstCheck() {
+        if (firstCheck != null) {
+            firstCheck.end();
+        }
     }
 
     public boolean isHeldBack() {

@@ -57,6 +57,7 @@ public final class Pipeline implements Effect.Handler {
     private final Transport.Traffic traffic;
     private final Telemetry telemetry;
     private final CallOrder callOrder;
+    private final PendingChecks pendingChecks;
 
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
@@ -85,6 +86,7 @@ public final class Pipeline implements Effect.Handler {
         this.traffic = traffic;
         this.telemetry = telemetry;
         this.callOrder = new CallOrder(loop);
+        this.pendingChecks = new PendingChecks(loop);
     }
 
     /** Performs the effects of all inputs from here on, and passes the reports among them to the listener. */
@@ -98,11 +100,19 @@ public final class Pipeline implements Effect.Handler {
     /**
      * Creates the inlet of a topic that is about to be opened.
      *
+     * @param mayBeHeldBack whether writes wait for the first check of the topic
      * @param journalBarrier supplies a signal that delays the result of a write until the journal has stored it, or
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
-    public Inlet createInlet(String topic, ReadyGate readiness, @Nullable Supplier<Mono<Void>> journalBarrier) {
-        return new Inlet(loop, core, telemetry, callOrder, topic, readiness, journalBarrier);
+    public Inlet createInlet(
+            String topic, ReadyGate readiness, boolean mayBeHeldBack, @Nullable Supplier<Mono<Void>> journalBarrier) {
+        return new Inlet(
+                loop, core, telemetry, callOrder, pendingChecks, topic, readiness, mayBeHeldBack, journalBarrier);
+    }
+
+    /** Lets the writes of a strict node go on without the checks of their topics, because the node is ending. */
+    public void stopWaitingForChecks() {
+        pendingChecks.stopWaiting();
     }
 
     // In: frames of peers, on the thread of their connection
