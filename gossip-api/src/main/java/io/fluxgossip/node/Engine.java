@@ -153,8 +153,9 @@ public final class Engine implements Transport.Host {
         int limit = Math.max(1, settings.config().deltaBytes() / TopicList.MAX_TOPIC_BYTES);
         List<TopicInfo> next = topics.list(peer, after, limit);
         Set<String> notReady = topics.notReadyAmong(next);
+        Set<String> noLongerReadable = topics.noLongerReadableAmong(next);
         topics.refreshReadiness(next);
-        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null, notReady);
+        return new TopicList(next, next.isEmpty() ? members.failures(limit) : null, notReady, noLongerReadable);
     }
 
     /** Checks before each input whether the wall clock was set. The loop is created before the watch that does it. */

@@ -347,6 +347,13 @@ public final class LocalTopics {
                 .collect(Collectors.toSet());
     }
 
+    /**
+     * Returns the names of those of these topics for which this node is a witness; see {@link TopicChecks#isWitness}.
+     */
+    Set<String> noLongerReadableAmong(List<TopicInfo> listed) {
+        return listed.stream().map(TopicInfo::name).filter(checks::isWitness).collect(Collectors.toSet());
+    }
+
     /** Brings {@link #notReadyAmong} up to date within seconds, for a node that is held back and will ask again. */
     void refreshReadiness(List<TopicInfo> listed) {
         for (TopicInfo info : listed) {

@@ -378,4 +378,85 @@ class WrongDeploymentTest {
 
         assertThat(becomesReady(wrong)).isFalse();
     }
+
+    /** Has n2 read the topic as numbers, and then n1 replace most of them with texts. */
+    private void makeUnreadableForAServingMember() {
+        Topic<String, String> feed = cluster.node("n1").topic(TEXTS);
+        cluster.node("n2").topic(NUMBERS);
+        IntStream.range(0, 20).forEach(i -> feed.put("k" + i, "1").block());
+        assertThat(cluster.nodes()).allMatch(this::becomesReady);
+        IntStream.range(0, 12).forEach(i -> feed.put("k" + i, "text").block());
+        cluster.advance(ofSeconds(5));
+    }
+
+    private GossipNode strictReaderOfNumbers(String name) {
+        GossipNode node = start(name, true);
+        node.topic(NUMBERS);
+        return node;
+    }
+
+    @Test
+    void replacementsOfAMemberThatCanNoLongerReadATopicAreAdmittedOneAfterTheOther() {
+        makeUnreadableForAServingMember();
+        GossipNode serving = cluster.node("n2");
+
+        for (String name : List.of("second", "third")) {
+            GossipNode replacement = strictReaderOfNumbers(name);
+            assertThat(becomesReady(replacement)).as(name).isTrue();
+            assertThat(reasonsOf(replacement)).contains("12 of 20");
+            cluster.runUntil(serving.leave().toFuture()::isDone);
+            serving = replacement;
+        }
+    }
+
+    @Test
+    void witnessIsFoundAmongManyMembersThatCanReadTheTopic() {
+        IntStream.range(0, 40).forEach(i -> cluster.add("feed" + i).topic(TEXTS));
+        makeUnreadableForAServingMember();
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isTrue();
+    }
+
+    @Test
+    void silentMemberIsNoWitness() {
+        makeUnreadableForAServingMember();
+        cluster.pause("n2", ofMinutes(1));
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
+    }
+
+    @Test
+    void memberThatCouldNeverReadTheTopicIsNoWitness() {
+        fill(0, 10);
+        GossipNode lenient = start("lenient", false);
+        lenient.topic(NUMBERS);
+        assertThat(becomesReady(lenient)).isTrue();
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
+    }
+
+    @Test
+    void memberThatIsHeldBackIsNoWitness() {
+        Topic<String, String> feed = fill(10, 0);
+        cluster.node("n1").topic(TopicSpec.counter("other", Codec.utf8()));
+        GossipNode heldBack = strictReaderOfNumbers("held-back");
+        heldBack.topic(TopicSpec.of("other", Codec.utf8(), Codec.utf8()));
+        assertThat(becomesReady(heldBack)).isFalse();
+        feed.keys().forEach(key -> feed.put(key, "text").block());
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
+    }
+
+    @Test
+    void memberThatCanReadTheTopicAgainIsNoWitness() {
+        makeUnreadableForAServingMember();
+        assertThat(becomesReady(strictReaderOfNumbers("second"))).isTrue();
+        Topic<String, String> feed = cluster.node("n1").topic(TEXTS);
+        feed.keys().forEach(key -> feed.put(key, "2").block());
+        cluster.advance(ofSeconds(15));
+        GossipNode wrong = start("wrong", true);
+        wrong.topic(TopicSpec.of("t", Codec.utf8(), Codec.json(long[].class)));
+
+        assertThat(becomesReady(wrong)).isFalse();
+    }
 }

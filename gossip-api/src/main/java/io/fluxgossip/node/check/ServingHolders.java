@@ -14,11 +14,17 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Finds the members that serve with a topic: they have it open and are ready. Safe for any thread. */
+/**
+ * Finds the members that serve with a topic: they have it open and are ready. Those that cannot read it are left out,
+ * unless they are {@linkplain TopicChecks#isWitness witnesses}. Safe for any thread.
+ */
 final class ServingHolders {
 
     /** Time for which the list of a member's topics is used again, so that many topics need one request. */
     private static final long REUSE_MILLIS = 1_000;
+
+    /** Number of members that are asked together in a search for a witness. */
+    static final int GROUP_SIZE = 16;
 
     private final Loop loop;
     private final Members members;
@@ -26,7 +32,7 @@ final class ServingHolders {
     private final Map<NodeId, Mono<TopicSurvey.Answer>> answers = new ConcurrentHashMap<>();
 
     /** @param kind null if the member has not answered, or its version cannot; it is then assumed to be ready */
-    record Holder(String name, TopicInfo.@Nullable Kind kind, boolean isSilent) {}
+    record Holder(String name, TopicInfo.@Nullable Kind kind, boolean isSilent, boolean isWitness) {}
 
     ServingHolders(Loop loop, Members members, TopicSurvey survey) {
         this.loop = loop;
@@ -36,11 +42,25 @@ final class ServingHolders {
 
     /** Asks these members one after the other, until the subscriber cancels. */
     Flux<Holder> among(List<NodeId> holders, String topic) {
+        return Flux.fromIterable(holders).concatMap(id -> ask(id, topic), 0);
+    }
+
+    /** Asks these members in groups, and emits the holders of each group, until the subscriber cancels. */
+    Flux<List<Holder>> inGroupsAmong(List<NodeId> holders, String topic) {
         return Flux.fromIterable(holders)
-                .flatMap(id -> Mono.justOrEmpty(members.byName(id.name())))
+                .buffer(GROUP_SIZE)
+                .concatMap(
+                        group -> Flux.fromIterable(group)
+                                .flatMapSequential(id -> ask(id, topic))
+                                .collectList(),
+                        0);
+    }
+
+    private Mono<Holder> ask(NodeId id, String topic) {
+        return Mono.justOrEmpty(members.byName(id.name()))
                 .filter(Member::isPresent)
-                .concatMap(this::ask, 0)
-                .concatMap(answer -> Mono.justOrEmpty(holderIn(answer, topic)), 0);
+                .flatMap(this::ask)
+                .flatMap(answer -> Mono.justOrEmpty(holderIn(answer, topic)));
     }
 
     private Mono<TopicSurvey.Answer> ask(Member member) {
@@ -55,11 +75,14 @@ final class ServingHolders {
         MemberTopics report = answer.report();
         String name = report.member().name();
         if (report.status() != MemberTopics.Status.REPORTED) {
-            return Optional.of(new Holder(name, null, report.status() == MemberTopics.Status.NO_ANSWER));
+            return Optional.of(
+                    new Holder(name, null, report.status() == MemberTopics.Status.NO_ANSWER, /* isWitness= */ false));
         }
+        boolean isWitness = answer.noLongerReadable().contains(topic);
         return report.topics().stream()
-                .filter(info -> info.name().equals(topic) && !answer.notReady().contains(topic))
-                .map(info -> new Holder(name, info.kind(), /* isSilent= */ false))
+                .filter(info -> info.name().equals(topic)
+                        && (isWitness || !answer.notReady().contains(topic)))
+                .map(info -> new Holder(name, info.kind(), /* isSilent= */ false, isWitness))
                 .findFirst();
     }
 }

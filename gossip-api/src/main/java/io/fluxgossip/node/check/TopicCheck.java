@@ -9,9 +9,12 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.topic.LocalTopic;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +65,12 @@ final class TopicCheck {
      *
      * @param fault empty if there is none
      * @param lacksAnswers whether the kind of the topic is unknown because its holders are silent
+     * @param hasWitness whether a member that is in service cannot read the topic either
      */
-    private record Verdict(String fault, boolean isUnreadable, boolean holdsBack, boolean lacksAnswers) {}
+    private record Verdict(
+            String fault, boolean isUnreadable, boolean holdsBack, boolean lacksAnswers, boolean hasWitness) {
+        static final Verdict NO_FAULT = new Verdict("", false, false, false, false);
+    }
 
     private final TopicChecks node;
     private final Loop loop;
@@ -77,6 +84,14 @@ final class TopicCheck {
     private volatile boolean isReported;
     private boolean hasChanged;
     private boolean isUnreadable;
+
+    /**
+     * Whether this node has been able to read the topic since it was admitted, or was admitted because of a witness.
+     */
+    private boolean wasInService;
+
+    /** Number of checks on trial so far. Each begins with another group of holders, since any may be a witness. */
+    private int trials;
 
     TopicCheck(TopicChecks node, LocalTopic<?, ?> topic) {
         this.node = node;
@@ -128,13 +143,20 @@ final class TopicCheck {
     private void check() {
         if (phase != Phase.CLOSED) {
             hasChanged = false;
-            List<NodeId> holders = phase == Phase.ON_TRIAL ? node.core.holders(topic.name()) : List.of();
+            List<NodeId> holders = phase == Phase.ON_TRIAL ? holdersForNextTrial() : List.of();
             boolean wasHeldBack = topic.inlet().isHeldBack();
             sample().flatMap(
                             sample -> servingAmong(holders, sample, wasHeldBack).map(serving -> judge(sample, serving)))
-                    .onErrorReturn(new Verdict("", false, false, false))
+                    .onErrorReturn(Verdict.NO_FAULT)
                     .subscribe(verdict -> loop.submit(() -> apply(verdict)));
         }
+    }
+
+    private List<NodeId> holdersForNextTrial() {
+        List<NodeId> holders = new ArrayList<>(node.core.holders(topic.name()));
+        Collections.rotate(holders, -ServingHolders.GROUP_SIZE * trials);
+        trials++;
+        return holders;
     }
 
     /** Fails if the codecs take too long, or the node is closed. */
@@ -147,17 +169,24 @@ final class TopicCheck {
         return phase == Phase.ON_TRIAL ? sample.timeout(DECODING_LIMIT, loop.timers()) : sample;
     }
 
-    /** Asks until a member is found that serves with the same kind of topic. */
+    /**
+     * Asks until a member is found that serves with the same kind of topic. If this node cannot read the topic, a whole
+     * group is asked, since one witness in it decides.
+     */
     private Mono<List<Holder>> servingAmong(List<NodeId> holders, Sample sample, boolean wasHeldBack) {
         if (holders.isEmpty()) {
             return Mono.just(List.of());
         }
-        Flux<Holder> serving = node.holders.among(holders, topic.name());
         if (cannotRead(sample)) {
-            return serving.takeUntil(holder -> holder.kind() == topic.kind() || holder.kind() == null)
+            return node.holders
+                    .inGroupsAmong(holders, topic.name())
+                    .takeUntil(group ->
+                            group.stream().anyMatch(holder -> holder.kind() == topic.kind() || holder.kind() == null))
+                    .concatMapIterable(Function.identity())
                     .collectList();
         }
-        Flux<Holder> asked = serving.takeUntil(holder -> holder.kind() == topic.kind());
+        Flux<Holder> asked =
+                node.holders.among(holders, topic.name()).takeUntil(holder -> holder.kind() == topic.kind());
         return (wasHeldBack ? asked : asked.take(ASKING_LIMIT, loop.timers())).collectList();
     }
 
@@ -171,7 +200,10 @@ final class TopicCheck {
                 || (sample.size() == 0 && topic.foreignEntries().writer().isPresent());
     }
 
-    private Verdict judge(Sample sample, List<Holder> serving) {
+    private Verdict judge(Sample sample, List<Holder> answers) {
+        boolean hasWitness = answers.stream().anyMatch(holder -> holder.isWitness() && holder.kind() == topic.kind());
+        List<Holder> serving =
+                answers.stream().filter(holder -> !holder.isWitness()).toList();
         boolean doEntriesFit =
                 sample.size() > 0 && topic.foreignEntries().writer().isEmpty();
         boolean isKindConfirmed = doEntriesFit || serving.stream().anyMatch(holder -> holder.kind() == topic.kind());
@@ -187,7 +219,7 @@ final class TopicCheck {
                 || (topic.size() == 0 && topic.foreignEntries().heldCount() > 0);
         boolean isWrong = isKindConfirmed ? hasUnreadableState(sample) : otherKind.isPresent() || cannotRead(sample);
         boolean lacksAnswers = !isKindConfirmed && !isWrong && serving.stream().anyMatch(Holder::isSilent);
-        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty(), lacksAnswers);
+        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty() && !hasWitness, lacksAnswers, hasWitness);
     }
 
     private String describeForeign(String writer) {
@@ -212,6 +244,7 @@ final class TopicCheck {
             checkIn(SHORT_PAUSE_MILLIS);
             return;
         }
+        wasInService |= !verdict.isUnreadable || verdict.hasWitness;
         report(verdict.fault.isEmpty() ? null : "in topic '" + topic.name() + "', " + verdict.fault);
         isCheckPending.set(false);
         if (isReportOutdatedSoon()) {
@@ -255,6 +288,10 @@ final class TopicCheck {
 
     boolean isUnreadable() {
         return isUnreadable;
+    }
+
+    boolean isNoLongerReadable() {
+        return wasInService && isUnreadable;
     }
 
     void close() {

@@ -122,6 +122,16 @@ public final class TopicChecks {
         return check != null && check.isUnreadable();
     }
 
+    /**
+     * Whether this node is a <i>witness</i> that the values of a topic have become unreadable under a version that is
+     * in service. A newcomer that cannot read them is then no worse than this node, and is not held back.
+     */
+    public boolean isWitness(String topic) {
+        assert loop.isWithin();
+        TopicCheck check = checks.get(topic);
+        return check != null && check.isNoLongerReadable() && !isNodeHeldBack();
+    }
+
     public void onTopicChanged(String topic) {
         TopicCheck check = checks.get(topic);
         if (check != null) {

@@ -65,15 +65,17 @@ public final class TopicSurvey {
                 .publishOn(loop.delivery());
     }
 
-    /** @param notReady see {@link TopicList#notReady} */
-    record Answer(MemberTopics report, Set<String> notReady) {}
+    /** The lists of one member together. {@link TopicList} describes the two sets. */
+    record Answer(MemberTopics report, Set<String> notReady, Set<String> noLongerReadable) {}
 
     Mono<Answer> ask(Member member) {
         List<TopicInfo> topics = new ArrayList<>();
         Set<String> notReady = new HashSet<>();
+        Set<String> noLongerReadable = new HashSet<>();
         Consumer<TopicList> collect = list -> {
             topics.addAll(list.topics());
             notReady.addAll(list.notReady());
+            noLongerReadable.addAll(list.noLongerReadable());
         };
         return listAfter(member, "")
                 .doOnNext(collect)
@@ -87,7 +89,7 @@ public final class TopicSurvey {
                         member,
                         failure instanceof UnsupportedOperationException ? Status.EARLIER_VERSION : Status.NO_ANSWER,
                         List.of())))
-                .map(report -> new Answer(report, notReady));
+                .map(report -> new Answer(report, notReady, noLongerReadable));
     }
 
     private static @Nullable Map<Member, Duration> failedOf(TopicList list) {

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failed the members that the node considers failed, newest first; null in all but the last, empty list
  * @param notReady the names of those of these topics with which the node does not serve yet
+ * @param noLongerReadable the names of those of these topics that a ready node could read and no longer can
  */
-public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed, Set<String> notReady) {
+public record TopicList(
+        List<TopicInfo> topics, @Nullable List<Failure> failed, Set<String> notReady, Set<String> noLongerReadable) {
 
     /** A member that the sender has considered failed for {@code ageMillis}. */
     public record Failure(MemberState member, long ageMillis) {}
@@ -26,6 +28,7 @@ public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed, 
     public TopicList {
         topics = List.copyOf(topics);
         notReady = Set.copyOf(notReady);
+        noLongerReadable = Set.copyOf(noLongerReadable);
         failed = failed == null ? null : List.copyOf(failed);
         topics.forEach(topic -> Names.bytes(topic.name())); // Observers open topics by these names.
     }
@@ -36,5 +39,9 @@ public record TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed, 
 
     public TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed) {
         this(topics, failed, Set.of());
+    }
+
+    public TopicList(List<TopicInfo> topics, @Nullable List<Failure> failed, Set<String> notReady) {
+        this(topics, failed, notReady, Set.of());
     }
 }

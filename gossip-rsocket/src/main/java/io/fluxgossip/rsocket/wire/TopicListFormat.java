@@ -28,6 +28,7 @@ final class TopicListFormat {
     private static final int WRITABLE = 6 << Tags.SHIFT | Tags.VARINT;
     private static final int TTL = 7 << Tags.SHIFT | Tags.VARINT;
     private static final int NOT_READY = 8 << Tags.SHIFT | Tags.VARINT;
+    private static final int NO_LONGER_READABLE = 9 << Tags.SHIFT | Tags.VARINT;
 
     private static final int MAX_MODE_BYTES = 3 * TopicList.MAX_MODE_CHARS;
 
@@ -42,9 +43,7 @@ final class TopicListFormat {
     private TopicListFormat() {}
 
     static void write(TopicList list, FieldWriter out) {
-        list.topics()
-                .forEach(topic ->
-                        out.nested(TOPICS, topic, (info, fields) -> writeTopic(info, list.notReady(), fields)));
+        list.topics().forEach(topic -> out.nested(TOPICS, topic, (info, fields) -> writeTopic(info, list, fields)));
         List<TopicList.Failure> failed = list.failed();
         if (failed != null) {
             failed.forEach(failure -> out.nested(FAILURES, failure, TopicListFormat::writeFailure));
@@ -56,7 +55,7 @@ final class TopicListFormat {
         out.nested(MEMBER, failure.member(), MemberStateFormat::write).number(AGE, failure.ageMillis());
     }
 
-    private static void writeTopic(TopicInfo topic, Set<String> notReady, FieldWriter out) {
+    private static void writeTopic(TopicInfo topic, TopicList list, FieldWriter out) {
         out.text(NAME, topic.name())
                 .number(KIND, KINDS.indexOf(topic.kind()))
                 .text(MODE, topic.mode())
@@ -64,23 +63,27 @@ final class TopicListFormat {
                 .number(BYTES, topic.bytes())
                 .flag(WRITABLE, topic.isWritable())
                 .number(TTL, topic.ttlMillis())
-                .flag(NOT_READY, notReady.contains(topic.name()));
+                .flag(NOT_READY, list.notReady().contains(topic.name()))
+                .flag(NO_LONGER_READABLE, list.noLongerReadable().contains(topic.name()));
     }
 
     static TopicList read(FieldReader in) {
         List<TopicInfo> topics = new ArrayList<>();
         List<TopicList.Failure> failed = new ArrayList<>();
         Set<String> notReady = new HashSet<>();
+        Set<String> noLongerReadable = new HashSet<>();
         boolean hasFailures = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
-                case TOPICS -> in.nested(fields -> readTopic(fields, notReady)).ifPresent(topics::add);
+                case TOPICS ->
+                    in.nested(fields -> readTopic(fields, notReady, noLongerReadable))
+                            .ifPresent(topics::add);
                 case FAILURES -> failed.add(in.nested(TopicListFormat::readFailure));
                 case HAS_FAILURES -> hasFailures = in.flag();
                 default -> in.skip(tag);
             }
         }
-        return new TopicList(topics, hasFailures ? failed : null, notReady);
+        return new TopicList(topics, hasFailures ? failed : null, notReady, noLongerReadable);
     }
 
     private static TopicList.Failure readFailure(FieldReader in) {
@@ -97,7 +100,7 @@ final class TopicListFormat {
     }
 
     /** Returns empty for a topic without a name, or of a kind that a later version has added. */
-    private static Optional<TopicInfo> readTopic(FieldReader in, Set<String> notReady) {
+    private static Optional<TopicInfo> readTopic(FieldReader in, Set<String> notReady, Set<String> noLongerReadable) {
         String name = "";
         int kind = 0;
         String mode = "";
@@ -106,6 +109,7 @@ final class TopicListFormat {
         boolean isWritable = false;
         long ttlMillis = 0;
         boolean isReady = true;
+        boolean isNoLongerReadable = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case NAME -> name = in.topic();
@@ -115,6 +119,7 @@ final class TopicListFormat {
                 case BYTES -> bytes = in.number("bytes of a topic");
                 case WRITABLE -> isWritable = in.flag();
                 case NOT_READY -> isReady = !in.flag();
+                case NO_LONGER_READABLE -> isNoLongerReadable = in.flag();
                 case TTL -> ttlMillis = in.number("lifetime of a topic");
                 default -> in.skip(tag);
             }
@@ -124,6 +129,9 @@ final class TopicListFormat {
         }
         if (!isReady) {
             notReady.add(name);
+        }
+        if (isNoLongerReadable) {
+            noLongerReadable.add(name);
         }
         return Optional.of(new TopicInfo(name, KINDS.get(kind), mode, keys, bytes, isWritable, ttlMillis));
     }

@@ -28,6 +28,7 @@ import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Tell;
 import io.fluxgossip.rsocket.wire.Frame.Welcome;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
@@ -76,7 +77,7 @@ enum Kind {
                         any.clock(),
                         any.flag()
                                 ? null
-                                : withSomeNotReady(new TopicList(
+                                : withSomeMarked(new TopicList(
                                         any.list(() -> new TopicInfo(
                                                 any.topic(),
                                                 List.of(TopicInfo.Kind.values()).get(any.index() % 5),
@@ -132,13 +133,14 @@ enum Kind {
         };
     }
 
-    private static TopicList withSomeNotReady(TopicList list) {
-        return new TopicList(
-                list.topics(),
-                list.failed(),
-                list.topics().stream()
-                        .filter(topic -> topic.keys() % 2 == 0)
-                        .map(TopicInfo::name)
-                        .collect(Collectors.toSet()));
+    private static TopicList withSomeMarked(TopicList list) {
+        return new TopicList(list.topics(), list.failed(), namesOfEvery(2, list), namesOfEvery(3, list));
+    }
+
+    private static Set<String> namesOfEvery(int divisor, TopicList list) {
+        return list.topics().stream()
+                .filter(topic -> topic.keys() % divisor == 0)
+                .map(TopicInfo::name)
+                .collect(Collectors.toSet());
     }
 }

@@ -109,6 +109,9 @@ final class ReferenceEncoder {
                                 .setBytes(topic.bytes())
                                 .setWritable(topic.isWritable())
                                 .setTtlMillis(topic.ttlMillis())
+                                .setNoLongerReadable(Objects.requireNonNull(answer.topics())
+                                        .noLongerReadable()
+                                        .contains(topic.name()))
                                 .setNotReady(Objects.requireNonNull(answer.topics())
                                         .notReady()
                                         .contains(topic.name()))));
