@@ -7,6 +7,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -132,6 +133,26 @@ class ReadyTest {
             cluster.advance(Duration.ofSeconds(15));
 
             assertThat(keysWhenReady).isCompletedWithValue(300);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 40})
+    void nodeThatStartsJustAfterACrashIsReadyInASecondWithWhatADistantHolderHolds(int members) {
+        TopicSpec<String, String> spec =
+                TopicSpec.of("late", Codec.utf8(), Codec.utf8()).mode(Mode.async(Duration.ofMinutes(10)));
+        try (SimulatedCluster large = SimulatedCluster.of(members, 1)) {
+            List<Topic<String, String>> holders = large.topics(spec);
+            large.advance(Duration.ofSeconds(15));
+            large.crash("n5");
+            large.advance(Duration.ofSeconds(1));
+            holders.subList(5, members)
+                    .forEach(holder ->
+                            holder.put("k" + holders.indexOf(holder), "v").subscribe());
+            Topic<String, String> joined = large.add("n1-new").topic(spec);
+
+            assertThat(large.runUntil(joined.ready().toFuture()::isDone)).isLessThan(Duration.ofMillis(1_500));
+            assertThat(joined.size()).isEqualTo(members - 5);
         }
     }
 }

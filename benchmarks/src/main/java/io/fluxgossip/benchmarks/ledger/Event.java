@@ -17,6 +17,7 @@ public enum Event {
     IDLE(false, cluster -> Scenarios.idle(cluster, 1)),
     IDLE_50_TOPICS(false, cluster -> Scenarios.idle(cluster, 50)),
     JOIN(false, Scenarios::join),
+    JOIN_AFTER_CRASH(true, Scenarios::joinAfterCrash),
     SCALE_OUT(false, Scenarios::scaleOut),
     ROLLING_UPDATE(false, Scenarios::rollingUpdate),
     SHORT_ABSENCE(true, cluster -> Scenarios.absence(cluster, 8)),

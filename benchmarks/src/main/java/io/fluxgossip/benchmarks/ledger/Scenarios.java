@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
@@ -84,6 +85,18 @@ final class Scenarios {
         recordDelayOfAWrite(cluster);
         cluster.run(2);
         cluster.record("copies-of-next-write", (double) copies.get() / cluster.size());
+        cluster.runTo(30);
+    }
+
+    /** A node joins 1 s after another one has crashed, which the members have yet to detect. Counts 30 s. */
+    static void joinAfterCrash(MeteredCluster cluster) {
+        cluster.settle(Scenarios::topic);
+        writeEachSecond(cluster, 1);
+        cluster.crash(List.of(cluster.middle()));
+        cluster.run(1);
+        cluster.begin();
+        CompletableFuture<Void> ready = cluster.addOne().ready().toFuture();
+        cluster.record("seconds-until-ready", cluster.secondsUntil(ready::isDone));
         cluster.runTo(30);
     }
 

@@ -53,6 +53,7 @@ class LedgerTest {
                 Event.AFTER_AGREEMENT,
                 Event.IDLE,
                 Event.JOIN,
+                Event.JOIN_AFTER_CRASH,
                 Event.ROLLING_UPDATE,
                 Event.SHORT_ABSENCE,
                 Event.HEAL,

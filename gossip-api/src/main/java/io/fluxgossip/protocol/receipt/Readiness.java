@@ -62,6 +62,11 @@ final class Readiness implements Wait.Machine {
     private long askMillis;
     private long joinedMillis = Agenda.NEVER;
 
+    /** The largest number of members that this node has known, and when it came to know the last of them. */
+    private int discoveredCount;
+
+    private long discoveredMillis;
+
     /** Whether a caller has begun to wait before members would have been asked anyway. */
     private boolean isHurried;
 
@@ -100,6 +105,10 @@ final class Readiness implements Wait.Machine {
             return WaitStatus.JOINING;
         }
         joinedMillis = Math.min(joinedMillis, wait.now());
+        if (roster.present().size() > discoveredCount) {
+            discoveredCount = roster.present().size();
+            discoveredMillis = wait.now();
+        }
         boolean mayAsk = wait.isDueElseWakeAt(askMillis);
         Distant distant = distant(mayAsk);
         List<NodeId> connected =
@@ -150,6 +159,10 @@ final class Readiness implements Wait.Machine {
         if (inquiry == null) {
             inquiry = inquiries.get();
             askMillis = wait.now();
+        }
+        // Peers count a member that has just crashed for some seconds, and this node will never meet it.
+        if (inquiry.isAwaitingUnknownMembers() && wait.isDueElseWakeAt(discoveredMillis + DISCOVERY_MILLIS)) {
+            inquiry.askKnownMembers();
         }
         inquiry.advance();
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *          all members known             result of a collector, or none is left
  * JOINING ──────────────────► COLLECTING ──────────────────────────────────────► ASKING
- *    └──────────────────────────────────────────────────────────────────────────────┘ few members are needed
+ *    └──────────────────────────────────────────────────────────────────────────────┘ few members are needed,
+ *                                                                                     or only the known ones
  * </pre>
  *
  * <p>Safety does not depend on who collects: members for which no {@link Collector} has answered are asked directly.
@@ -72,7 +73,7 @@ final class StateQuorum implements Wait.Machine {
 
     @Override
     public WaitStatus advance() {
-        if (!roster.hasKnownAll()) {
+        if (isAwaitingUnknownMembers()) {
             return WaitStatus.JOINING;
         }
         List<NodeId> members = Tally.select(roster, selected);
@@ -91,6 +92,16 @@ final class StateQuorum implements Wait.Machine {
             return WaitStatus.ASKING;
         }
         return status;
+    }
+
+    /** Returns whether no member is asked yet, because peers report members that this node does not know. */
+    boolean isAwaitingUnknownMembers() {
+        return phase == Phase.JOINING && !roster.hasKnownAll();
+    }
+
+    /** Gives up on unknown members. The known ones are asked directly, since a collector would answer for others. */
+    void askKnownMembers() {
+        phase = Phase.ASKING;
     }
 
     /** Returns whether a collector has answered, or none is to be asked. */
