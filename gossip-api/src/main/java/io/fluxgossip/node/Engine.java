@@ -241,7 +241,7 @@ public final class Engine implements Transport.Host {
         }
         return connections
                 .dialer()
-                .map(dialer -> strangers.refusalOf(peer, advertisedAddress(dialer.ownAddress())))
+                .map(dialer -> strangers.refusalOf(peer, dialer.ownAddress()))
                 .orElse(Optional.of("this node is still starting"));
     }
 

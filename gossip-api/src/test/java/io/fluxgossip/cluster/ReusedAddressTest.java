@@ -2,9 +2,12 @@ package io.fluxgossip.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -13,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that gets the address of a crashed member merges its cluster with that one only if they belong together. */
@@ -84,5 +88,27 @@ class ReusedAddressTest {
         cluster.cut(List.of("n1"), List.of("n3"));
 
         assertThat(membersAfterReuse(60, "new", Seeds.fixed(shared))).contains("new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "2, false", "30, false", "2, true"})
+    void nodeThatRestartsWhileItsOnlySeedIsDownRejoins(int secondsLater, boolean isSeedSilent) {
+        TopicSpec<String, String> spec = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+        GossipNode survivor = cluster.add("n3");
+        survivor.topic(spec).put("checkout", "off").subscribe();
+        cluster.advance(Duration.ofSeconds(5));
+        if (isSeedSilent) {
+            cluster.cutSilently(List.of("n1"), List.of("n2", "n3"));
+        } else {
+            cluster.runUntil(production.leave().toFuture()::isDone);
+        }
+        cluster.crash("n2");
+        cluster.advance(Duration.ofSeconds(secondsLater));
+
+        Topic<String, String> flags =
+                cluster.restart("n2", node -> node.name("restarted")).topic(spec);
+        cluster.runUntil(flags.ready().toFuture()::isDone);
+
+        assertThat(flags.get("checkout")).isEqualTo("off");
     }
 }

@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -92,6 +94,9 @@ public final class SeedSearch {
         /** The error of the last attempt; null if that succeeded, or the seed was not dialled yet. */
         private volatile @Nullable Throwable failure;
 
+        /** The addresses for which the host name last stood; empty until it has been resolved. */
+        private volatile List<Address> resolved = List.of();
+
         Seed(Address address) {
             this.address = address;
         }
@@ -107,6 +112,7 @@ public final class SeedSearch {
                 loop.timers(), failure -> loop.background().submit(() -> lookupFailure = failure));
         loop.background().submit(() -> dialer = nodeDialer);
         return source.addresses()
+                .map(List::copyOf)
                 .onErrorResume(failure -> {
                     String reason = GossipException.reasonOf(failure);
                     LOG.warn("{} gets no more addresses from its source of seeds: {}", loop.id(), reason);
@@ -153,7 +159,7 @@ public final class SeedSearch {
             return;
         }
         if (!isWorthDialling(seed.address)) {
-            dialOtherAddressOf(seed.address);
+            dialOtherAddressOf(seed);
             scheduleRetry(seed);
         } else if (seed.failure != null && !isOwnTurn(1)) {
             scheduleRetry(seed);
@@ -161,6 +167,7 @@ public final class SeedSearch {
             loop.schedule(() -> loop.background().submit(() -> trySeed(seed)), Backoff.SEARCH.millis(0));
         } else {
             pendingDials++;
+            resolve(seed).subscribe();
             dialer().connect(seed.address)
                     .contextWrite(DroppedErrors.logAtDebugLevel())
                     .subscribe(
@@ -210,14 +217,21 @@ public final class SeedSearch {
      * Resolves the host name of a seed that needs no dialling, and dials one of its other addresses. A name can stand
      * for several nodes, and some of them may not have met this cluster.
      */
-    private void dialOtherAddressOf(Address seed) {
-        dialer().resolve(seed)
-                .subscribe(
-                        addresses -> loop.background()
-                                .submit(() -> dialOneOf(addresses.stream()
-                                        .filter(address -> !address.equals(seed) && isWorthDialling(address))
-                                        .toList())),
-                        failure -> LOG.debug("{} cannot be resolved: {}", seed, GossipException.reasonOf(failure)));
+    private void dialOtherAddressOf(Seed seed) {
+        resolve(seed)
+                .subscribe(addresses -> loop.background()
+                        .submit(() -> dialOneOf(addresses.stream()
+                                .filter(address -> !address.equals(seed.address) && isWorthDialling(address))
+                                .toList())));
+    }
+
+    /** Looks up the addresses of a seed, and remembers them. Completes empty if that fails. */
+    private Mono<List<Address>> resolve(Seed seed) {
+        return dialer().resolve(seed.address)
+                .doOnNext(addresses -> seed.resolved = List.copyOf(addresses))
+                .doOnError(failure ->
+                        LOG.debug("{} cannot be resolved: {}", seed.address, GossipException.reasonOf(failure)))
+                .onErrorComplete();
     }
 
     /** Dials an address that is chosen at random. A failure is logged, but is not part of the evidence. */
@@ -330,6 +344,20 @@ public final class SeedSearch {
         return seeds.keySet().stream()
                 .map(Address::toString)
                 .anyMatch(seed -> seed.equals(member.address()) || member.id().equals(used.lastNodeAt(seed)));
+    }
+
+    /** Returns the resolved addresses of the seeds, first of those that do not answer. Safe from any thread. */
+    Stream<Address> resolvedSeeds() {
+        return Stream.concat(
+                        resolvedSeedsThatAreDown(), seeds.values().stream().flatMap(seed -> seed.resolved.stream()))
+                .distinct();
+    }
+
+    /** Returns the resolved addresses of the other seeds at which the last attempt has failed. Safe from any thread. */
+    Stream<Address> resolvedSeedsThatAreDown() {
+        return seeds.values().stream()
+                .filter(seed -> seed.failure != null && !isSelf(seed))
+                .flatMap(seed -> seed.resolved.stream());
     }
 
     /** Returns whether the seeds are unknown yet, or include another node. Safe from any thread. */

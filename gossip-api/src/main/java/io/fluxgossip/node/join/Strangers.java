@@ -1,6 +1,7 @@
 package io.fluxgossip.node.join;
 
 import io.fluxgossip.Member;
+import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -21,17 +23,22 @@ import java.util.zip.CRC32;
  * Keeps two clusters with the same name apart when a node of one gets the address of a crashed member of the other.
  *
  * <p>A node goes on dialling a member that it has lost, since that may only be cut off. While it dials any member, its
- * hello has a <i>search</i>: checksums of the dialled addresses, and of the names and runs of its members. The node at
- * such an address refuses the connection, unless it has a known name, shares a member with the caller, or has neither
- * members nor seeds. The addresses of seeds are never part of a search. Safe from any thread.
+ * hello has a <i>search</i>: checksums of the dialled addresses, of the names and runs of its members, and of its
+ * seeds. The node at such an address refuses the connection, unless it has a known name, shares a member with the
+ * caller, has a seed in common with the caller that is down, or has neither members nor seeds. A member at the address
+ * of a seed is never sought. Safe from any thread.
+ *
+ * <p>Seeds are compared by their resolved addresses, since one host name stands for other nodes in each environment. A
+ * seed that is up does not count: it gives the two nodes a member in common, unless its address was reused as well.
  */
 public final class Strangers {
 
-    /** Largest number of addresses, and of members, in a search. So it takes at most 1.5 kB of a hello. */
+    /** Largest number of addresses, of members, and of seeds in a search. So it takes at most 2 kB of a hello. */
     private static final int MAX_LISTED = 128;
 
     /**
-     * Number of further members in the search of an ordinary dial. One that is refused in error is repeated with all.
+     * Number of further members, and of seeds, in the search of an ordinary dial. One that is refused in error is
+     * repeated with all.
      */
     private static final int FEW_LISTED = 4;
 
@@ -62,9 +69,8 @@ public final class Strangers {
         if (sought.isEmpty()) {
             return Bytes.EMPTY;
         }
-        int listed = sought.stream().allMatch(Member::isPresent)
-                ? Math.min(MAX_LISTED, sought.size() + FEW_LISTED)
-                : MAX_LISTED;
+        boolean isOrdinary = sought.stream().allMatch(Member::isPresent);
+        int listed = isOrdinary ? Math.min(MAX_LISTED, sought.size() + FEW_LISTED) : MAX_LISTED;
         Stream<NodeId> known = Stream.concat(
                 Stream.of(self),
                 Stream.of(sought, members.present(), members.all())
@@ -72,9 +78,13 @@ public final class Strangers {
                         .map(Member::id)
                         .distinct()
                         .limit(listed));
-        List<Integer> checksums = Stream.concat(
+        List<Integer> checksums = Stream.of(
                         sought.stream().map(member -> ofAddress(member.address())),
-                        known.flatMap(id -> Stream.of(ofName(id), ofRun(id))))
+                        known.flatMap(id -> Stream.of(ofName(id), ofRun(id))),
+                        seeds.resolvedSeeds()
+                                .limit(isOrdinary ? FEW_LISTED : MAX_LISTED)
+                                .map(seed -> ofSeed(seed, dialer.ownAddress())))
+                .flatMap(Function.identity())
                 .toList();
         ByteBuffer search = ByteBuffer.allocate(Integer.BYTES * checksums.size());
         checksums.forEach(search::putInt);
@@ -82,25 +92,41 @@ public final class Strangers {
     }
 
     /** Returns why this node refuses a caller that searches for another node; empty if it does not. */
-    public Optional<String> refusalOf(Hello caller, String ownAddress) {
+    public Optional<String> refusalOf(Hello caller, Address ownAddress) {
         Set<Integer> search = new HashSet<>();
         ByteBuffer encoded = caller.search().asByteBuffer();
         while (encoded.remaining() >= Integer.BYTES) {
             search.add(encoded.getInt());
         }
-        boolean isStranger = search.contains(ofAddress(ownAddress))
+        boolean isStranger = search.contains(ofAddress(ownAddress.toString()))
                 && !search.contains(ofName(self))
                 && (members.presentCount() > 0 || (hasSeeds && seeds.mayHaveOthers()))
-                && members.all().stream().noneMatch(member -> search.contains(ofRun(member.id())));
+                && members.all().stream().noneMatch(member -> search.contains(ofRun(member.id())))
+                && seeds.resolvedSeedsThatAreDown()
+                        .filter(seed -> !seed.equals(ownAddress))
+                        .noneMatch(seed -> search.contains(ofSeed(seed, ownAddress)));
         return isStranger
                 ? Optional.of(ownAddress + " was the address of a lost member, and now belongs to " + self.name()
-                        + ", which shares no member with " + caller.node().name()
+                        + ", which shares no member or seed with "
+                        + caller.node().name()
                         + ". The two clusters stay apart; a common seed would merge them")
                 : Optional.empty();
     }
 
     private static int ofAddress(String address) {
         return checksum("address " + address);
+    }
+
+    /** A loopback address means another node on each machine, so it is qualified with the host of the node. */
+    private static int ofSeed(Address seed, Address ownAddress) {
+        boolean needsHost = isLoopback(seed) && !isLoopback(ownAddress);
+        return checksum("seed " + seed + (needsHost ? " on " + ownAddress.host() : ""));
+    }
+
+    private static boolean isLoopback(Address address) {
+        return address.host().startsWith("127.")
+                || address.host().equals("::1")
+                || address.host().equals("localhost");
     }
 
     private static int ofName(NodeId id) {
