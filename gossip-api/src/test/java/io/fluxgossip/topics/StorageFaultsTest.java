@@ -6,6 +6,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Fsync;
@@ -17,9 +18,12 @@ import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -273,5 +277,55 @@ class StorageFaultsTest {
             cluster.runUntil(topic.leave().toFuture()::isDone);
         }
         assertThat(lateReadings).hasValue(7);
+    }
+
+    /** Stores a value and then its delete, in records of their own, and has the node release the topic from memory. */
+    private void storeADeletedValueOnDiskOnly() {
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        for (Mono<Version> write : List.of(
+                topic.put("revoked", "v"),
+                topic.put("expired", "v", Put.expiring(Duration.ofMinutes(1))),
+                topic.put("kept", "v"),
+                topic.remove("revoked"))) {
+            cluster.runUntil(write.toFuture()::isDone);
+        }
+        crashAndRestart(node -> node);
+        cluster.advance(Duration.ofMinutes(6));
+    }
+
+    @Test
+    void readersSeeNothingOfATopicUntilAllOfItsRecordsAreRead() {
+        storeADeletedValueOnDiskOnly();
+        readings = records -> records.delayElements(Duration.ofSeconds(1), cluster.scheduler());
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        Set<Set<String>> seen = new HashSet<>();
+
+        for (int step = 0; step < 20; step++) {
+            seen.add(topic.keys());
+            seen.add(topic.snapshot().keySet());
+            topic.states().next().subscribe(state -> seen.add(state.entries().keySet()));
+            topic.value("revoked").next().filter(Optional::isPresent).subscribe(value -> seen.add(Set.of("revoked")));
+            assertThat(topic.get("revoked")).isNull();
+            assertThat(topic.entry("revoked")).isNull();
+            assertThat(topic.size()).isLessThan(2);
+            cluster.advance(Duration.ofMillis(500));
+        }
+
+        assertThat(seen).containsExactlyInAnyOrder(Set.of(), Set.of("kept"));
+    }
+
+    @Test
+    void topicWhoseReadingFailsHalfwayShowsNoDeletedValueAndIsWholeAfterTheNextStart() {
+        storeADeletedValueOnDiskOnly();
+        Topic<String, String> other = cluster.add("n2").topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
+        cluster.advance(Duration.ofSeconds(5));
+        readings = records -> records.take(3).concatWith(Mono.error(new StorageException("I/O error")));
+
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        cluster.runUntil(topic.put("later", "v").toFuture()::isDone);
+        cluster.runUntilConverged();
+
+        assertThat(List.of(topic.keys(), other.keys())).containsOnly(Set.of("later"));
+        assertThat(crashAndRestart(node -> node).topic(SPEC).keys()).containsOnly("kept", "later");
     }
 }

@@ -8,6 +8,7 @@ import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storage.Storage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -63,26 +64,34 @@ public final class JournalContent {
     }
 
     /** Copies all entries from the replica of a topic that this node has closed, without reading the disk. */
-    JournalContent copyFromClosedTopic(JournalCursor closedTopic, long closedMillis) {
+    JournalContent copyFromClosedTopic(JournalCursor closedTopic, long closedMillis, long nowMillis) {
         closedTopic.copyTo(reader, closedMillis);
-        return markLoaded();
+        return markLoaded(nowMillis);
     }
 
-    /** Starts to read all records of the topic. After a failure, loading ends with the records read so far. */
-    JournalContent startLoading(Flux<Storage.Entry> records, long nowMillis, Consumer<Throwable> onFailure) {
+    /**
+     * Starts to read all records of the topic. After a failure, loading ends without entries.
+     *
+     * @param clockMillis the time by the wall clock, as in {@link #applyRecord}
+     * @param nodeTime provides the time for inputs of the core
+     */
+    JournalContent startLoading(
+            Flux<Storage.Entry> records, long clockMillis, LongSupplier nodeTime, Consumer<Throwable> onFailure) {
         records.subscribe(
-                entry -> applyRecord(entry, nowMillis),
+                entry -> applyRecord(entry, clockMillis),
                 failure -> {
                     isWhole = false;
+                    reader.discardAll();
                     onFailure.accept(failure);
-                    markLoaded();
+                    markLoaded(nodeTime.getAsLong());
                 },
-                this::markLoaded);
+                () -> markLoaded(nodeTime.getAsLong()));
         return this;
     }
 
-    /** Records that no more records follow, and completes {@link #whenLoaded}. */
-    JournalContent markLoaded() {
+    /** Records that no more records follow, and completes {@link #whenLoaded}. Readers see the entries from here on. */
+    JournalContent markLoaded(long nowMillis) {
+        reader.expire(nowMillis);
         isLoaded = true;
         EmitResult unused = loaded.tryEmitEmpty();
         return this;

@@ -95,7 +95,9 @@ public final class OpenedJournal {
                                         leftOnDisk.size());
                             }
                         }
-                        contentByTopic.values().forEach(JournalContent::markLoaded);
+                        contentByTopic
+                                .values()
+                                .forEach(content -> content.markLoaded(clock.now(TimeUnit.MILLISECONDS)));
                         return this;
                     }));
         });

@@ -107,6 +107,7 @@ public final class StoredTopics {
         return content.startLoading(
                 journal.records(topic).retry(READ_RETRIES).retryWhen(whileAlone),
                 loop.clockMillis(),
+                loop::now,
                 failure -> LOG.warn(
                         "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
                                 + " others. Its records stay until the next start: {}",
@@ -157,7 +158,9 @@ public final class StoredTopics {
         topics.put(
                 topic,
                 new StoredTopic(
-                        now, nextWriter, () -> new JournalContent(topic, nextWriter).copyFromClosedTopic(cursor, now)));
+                        now,
+                        nextWriter,
+                        () -> new JournalContent(topic, nextWriter).copyFromClosedTopic(cursor, now, loop.now())));
         scheduleRelease();
     }
 
@@ -177,8 +180,8 @@ public final class StoredTopics {
         });
         if (!released.isEmpty()) {
             LOG.info(
-                    "{}: the disk has {} topics that this node has not opened for {} minutes; their content is released from"
-                            + " memory, and GossipNode.dropTopic deletes it: {}",
+                    "{}: the disk has {} topics that this node has not opened for {} minutes; their content is"
+                            + " released from memory, and GossipNode.dropTopic deletes it: {}",
                     loop.id().name(),
                     released.size(),
                     CACHE_MILLIS / 60_000,

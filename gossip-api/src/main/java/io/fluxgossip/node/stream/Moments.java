@@ -54,7 +54,7 @@ public final class Moments {
     private final Loop loop;
     private final Executor afterWrites;
     private final Store store;
-    private final Replica replica;
+    private final Supplier<Replica> replica;
     private final Subscribers subscribers;
     private final Delivery.Task buildTask;
 
@@ -118,8 +118,9 @@ public final class Moments {
      *
      * @param afterWrites runs a task within the loop, after the queued writes to the topic
      * @param store the entries that readers see: the replica, or what is merged from it
+     * @param replica provides the digest that belongs to the store
      */
-    public Moments(Loop loop, Executor afterWrites, Store store, Replica replica) {
+    public Moments(Loop loop, Executor afterWrites, Store store, Supplier<Replica> replica) {
         this.loop = loop;
         this.afterWrites = afterWrites;
         this.store = store;
@@ -203,9 +204,10 @@ public final class Moments {
         Moment previous = latest;
 
         long number = changeCount.get();
-        Digest digest = replica.digest();
-        NodeId writer = replica.writer();
-        long gcWatermark = replica.gcWatermark();
+        Replica visible = replica.get();
+        Digest digest = visible.digest();
+        NodeId writer = visible.writer();
+        long gcWatermark = visible.gcWatermark();
         if (collected == null || previous == null || loop.now() >= rebaseMillis) {
             rebaseMillis = store.tombstones() == 0 ? Long.MAX_VALUE : loop.now() + TOMBSTONE_MILLIS;
             Moment whole = new Moment(number, store.snapshot(), digest, writer, gcWatermark);

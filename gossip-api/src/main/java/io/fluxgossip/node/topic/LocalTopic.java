@@ -187,7 +187,11 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.foreign = foreign;
         this.ownership = ownership;
         this.propagationTimers = propagationTimers;
-        this.store = merged == null ? replica : merged.store();
+        JournalContent content = lifecycle.content();
+        LoadingStore loading = content == null || content.isLoaded()
+                ? null
+                : new LoadingStore(content, Replica.empty(spec.config(), loop.id()));
+        this.store = merged != null ? merged.store() : Objects.requireNonNullElse(loading, replica);
         this.codec = new EntryCodec<>(spec, store, loop::now);
         this.cells =
                 merged == null ? null : new MergedCells<>(loop, core, inlet, codec, merged, this::mode, this::publish);
@@ -198,7 +202,15 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
         this.mode = spec.config().mode();
         this.streams = new ChangeStreams<>(store, codec, logBudget, inlet::runAfterCalls);
         this.wholeTopic = new WholeTopicReader<>(
-                loop, inlet, store, replica, codec, receipts.quorums(), this::mode, views, ready);
+                loop,
+                inlet,
+                store,
+                loading == null ? () -> replica : loading::visible,
+                codec,
+                receipts.quorums(),
+                this::mode,
+                views,
+                ready);
         this.modeSubscribers = new Subscribers(loop.delivery());
         this.windowSubscribers = new Subscribers(loop.delivery());
     }

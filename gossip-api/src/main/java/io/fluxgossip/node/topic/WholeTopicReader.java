@@ -54,13 +54,14 @@ final class WholeTopicReader<K, V> {
      * Creates the reader for a topic that is about to be opened.
      *
      * @param store the entries that readers see: the replica itself, or the merged values of a merging topic
+     * @param replica provides the digest that belongs to the store
      * @param ready completes when the topic is ready; views emit nothing before
      */
     WholeTopicReader(
             Loop loop,
             Inlet inlet,
             Store store,
-            Replica replica,
+            Supplier<Replica> replica,
             EntryCodec<K, V> codec,
             Quorums quorums,
             Supplier<Mode> mode,

@@ -309,6 +309,11 @@ final class Histories {
         }
     }
 
+    /** Forgets the watermarks of all retired origins. */
+    void forgetRetired() {
+        retired.clear();
+    }
+
     /** Forgets that anything after {@code upTo} was received of one history. */
     void truncate(History history, long upTo) {
         updateRanges(history, ranges -> ranges.truncate(upTo, upTo));

@@ -84,13 +84,28 @@ public final class JournalReader {
         }
     }
 
-    /** Expires the values whose lifetime has ended by {@code nowMillis}, and sets the limits for further writes. */
-    public void finish(long nowMillis, Limits limits) {
+    /** Removes all that has been read. A part of a journal would bring back the values that its rest deletes. */
+    public void discardAll() {
+        Histories histories = replica.keyIndex().histories();
+        for (History history : List.copyOf(histories.listed().values())) {
+            replica.keyIndex().rewind(history, 0);
+            histories.retireIfFinished(history);
+        }
+        histories.forgetRetired();
+    }
+
+    /** Expires the values whose lifetime has ended by this time. */
+    public void expire(long nowMillis) {
         for (Entry entry : replica.tombstonesAndExpiring()) {
             if (!entry.isTombstone() && entry.isOverAt(nowMillis)) {
                 replica.expire(entry);
             }
         }
+    }
+
+    /** Expires the values whose lifetime has ended by {@code nowMillis}, and sets the limits for further writes. */
+    public void finish(long nowMillis, Limits limits) {
+        expire(nowMillis);
         replica.setLimits(limits);
     }
 

@@ -1,0 +1,60 @@
+package io.fluxgossip.node.topic;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.node.journal.JournalContent;
+import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.store.Store;
+import io.fluxgossip.protocol.table.StoreSnapshot;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries that readers see of a topic that is read from its journal after it was opened: none, until all records
+ * have been applied. Before that, the replica has values that a later record deletes or replaces.
+ */
+final class LoadingStore implements Store {
+
+    private final JournalContent content;
+    private final Replica empty;
+
+    LoadingStore(JournalContent content, Replica empty) {
+        this.content = content;
+        this.empty = empty;
+    }
+
+    /** Returns the replica that may be read at this moment. */
+    Replica visible() {
+        return content.isLoaded() ? content.replica() : empty;
+    }
+
+    @Override
+    public @Nullable Entry get(Bytes key) {
+        return visible().get(key);
+    }
+
+    @Override
+    public Iterator<Bytes> keys() {
+        return visible().keys();
+    }
+
+    @Override
+    public int size() {
+        return visible().size();
+    }
+
+    @Override
+    public int tombstones() {
+        return visible().tombstones();
+    }
+
+    @Override
+    public Iterable<Entry> liveEntries() {
+        return visible().liveEntries();
+    }
+
+    @Override
+    public StoreSnapshot<Bytes, Entry> snapshot() {
+        return visible().snapshot();
+    }
+}
