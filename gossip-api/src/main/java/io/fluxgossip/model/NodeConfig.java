@@ -183,7 +183,7 @@ public record NodeConfig(
     public boolean admits(NodeId node) {
         try {
             return rights.mayJoin(node.name());
-        } catch (RuntimeException undecided) {
+        } catch (Throwable undecided) {
             return false;
         }
     }
@@ -193,11 +193,11 @@ public record NodeConfig(
         return rights.equals(Rights.ALL);
     }
 
-    /** Returns the access of a node to a topic; {@code NONE} if {@link Rights#of} throws. */
+    /** Returns the access of a node to a topic; {@code NONE} if {@link Rights#of} throws or returns null. */
     public Rights.Access access(NodeId node, String topic) {
         try {
-            return rights.of(node.name(), topic);
-        } catch (RuntimeException undecided) {
+            return Objects.requireNonNullElse(rights.of(node.name(), topic), Rights.Access.NONE);
+        } catch (Throwable undecided) {
             return Rights.Access.NONE;
         }
     }

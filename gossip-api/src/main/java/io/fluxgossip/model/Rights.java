@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * not open.
  *
  * <p>The methods are called on the node's own thread for each message of another node. They must not block, and must
- * return the same result for a node for as long as it is up. If they throw, that node may do nothing.
+ * return the same result for a node for as long as it is up. If they throw or return null, that node may do nothing.
  */
 @FunctionalInterface
 public interface Rights {

@@ -14,7 +14,8 @@ public interface Topology {
      * The neighbours of {@code self}.
      *
      * @param peers the names of all other members, in ascending order
-     * @return some of {@code peers}; other names are ignored
+     * @return some of {@code peers}; other names are ignored. If this method throws, or returns null or a list with
+     *     null, updates go to all peers
      */
     List<String> neighbours(String self, List<String> peers);
 

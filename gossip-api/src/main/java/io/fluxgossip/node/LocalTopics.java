@@ -223,7 +223,7 @@ public final class LocalTopics {
             Mono<Void> opening = content.whenLoaded()
                     .then(Mono.<Void>fromRunnable(() -> loop.submit(() -> openInCore(topic))))
                     .cache();
-            topic.inlet().delayCallsUntil(opening.or(durableTopics.whenStuck(content)));
+            topic.inlet().delayCallsUntil(opening.or(durableTopics.whenStuck(content)), () -> !content.isLoaded());
         }
     }
 

@@ -155,7 +155,7 @@ public final class EntryCodec<K, V> {
             }
             return codec instanceof Codecs.Json<T> json && key != null
                     ? json.json().encodeValue(object)
-                    : codec.encode(object);
+                    : Objects.requireNonNull(codec.encode(object), "the codec returned null");
         } catch (Throwable fault) {
             throw new CodecException(
                     "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec

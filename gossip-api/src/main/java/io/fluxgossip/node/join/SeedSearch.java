@@ -109,7 +109,7 @@ public final class SeedSearch {
      */
     public Disposable start(Seeds source, Dialer nodeDialer) {
         LookedUpSeeds.NodeContext lookups = new LookedUpSeeds.NodeContext(
-                loop.timers(), failure -> loop.background().submit(() -> lookupFailure = failure));
+                loop.timers(), failure -> loop.background().submit(() -> setLookupFailure(failure)));
         loop.background().submit(() -> dialer = nodeDialer);
         return source.addresses()
                 .map(List::copyOf)
@@ -122,6 +122,11 @@ public final class SeedSearch {
                 .contextWrite(lookups::addTo)
                 .contextWrite(DroppedErrors.logAtDebugLevel())
                 .subscribe(addresses -> loop.background().submit(() -> replaceSeeds(addresses)));
+    }
+
+    private void setLookupFailure(@Nullable String failure) {
+        lookupFailure = failure;
+        revision++;
     }
 
     /** Replaces the list of seeds. New ones are tried at once; those that remain keep their timers and results. */
@@ -285,7 +290,7 @@ public final class SeedSearch {
             int closedPortCount,
             Optional<String> refusal) {}
 
-    /** Returns a number that increases whenever the list of seeds is replaced, or an attempt has ended. */
+    /** Returns a number that increases whenever the list of seeds is replaced, or a lookup or an attempt has ended. */
     int revision() {
         return revision;
     }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -83,6 +84,12 @@ public final class Inlet {
     private final OrderedGate opening;
 
     private volatile State state = State.OPEN;
+
+    /** Tests whether the journal of the topic has yet to be read. */
+    private volatile BooleanSupplier isOnDisk = () -> false;
+
+    /** Belongs to the loop. */
+    private boolean isOpenInCore;
 
     /** Why calls fail on a strict node; null if they do not. Belongs to the loop. */
     private @Nullable String heldBackReason;
@@ -297,8 +304,10 @@ public final class Inlet {
         if (heldBackReason != null) {
             throw new NotReadyException(heldBackReason);
         }
-        if (!sequence.hasBegun()) {
-            throw new NotReadyException("topic '" + topic + "' cannot be read from the disk");
+        if (!isOpenInCore) {
+            throw isOnDisk.getAsBoolean()
+                    ? new NotReadyException("topic '" + topic + "' cannot be read from the disk")
+                    : new IllegalStateException("topic '" + topic + "' could not be opened; the log has the cause");
         }
         return input.call();
     }
@@ -348,7 +357,8 @@ public final class Inlet {
     }
 
     /** Delays calls from here on until {@code opened} completes: when the journal has been read, or is stuck. */
-    public void delayCallsUntil(Mono<Void> opened) {
+    public void delayCallsUntil(Mono<Void> opened, BooleanSupplier isUnread) {
+        isOnDisk = isUnread;
         opening.close();
         opened.doFinally(end -> opening.open()).subscribe();
     }
@@ -393,6 +403,7 @@ public final class Inlet {
 
     /** Called within the loop when the core has opened the topic. */
     public void onOpened() {
+        isOpenInCore = true;
         sequence.begin();
     }
 

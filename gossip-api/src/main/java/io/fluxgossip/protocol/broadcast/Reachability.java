@@ -1,6 +1,5 @@
 package io.fluxgossip.protocol.broadcast;
 
-import io.fluxgossip.model.Topology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,11 +14,11 @@ import java.util.TreeSet;
  */
 final class Reachability {
 
-    private final Topology topology;
+    private final CheckedTopology topology;
     private final String self;
     private final List<String> members;
 
-    Reachability(Topology topology, String self, List<String> peers) {
+    Reachability(CheckedTopology topology, String self, List<String> peers) {
         this.topology = topology;
         this.self = self;
         this.members = new ArrayList<>(peers);
@@ -42,17 +41,9 @@ final class Reachability {
         return unreached;
     }
 
-    /**
-     * Returns the neighbours of a member, or all its peers if the topology throws, since pushes then go to all
-     * peers. {@link Strategy} reports such an error when it computes this node's own neighbours.
-     */
     private List<String> neighbours(String member) {
         List<String> peers = new ArrayList<>(members);
         peers.remove(member);
-        try {
-            return topology.neighbours(member, peers);
-        } catch (RuntimeException fault) {
-            return peers;
-        }
+        return topology.neighbours(member, peers);
     }
 }

@@ -141,15 +141,19 @@ abstract class Strategy {
      */
     final List<NodeId> computeNeighbours(Topology topology, List<NodeId> vertices) {
         List<String> names = new NameList(vertices);
-        if (!topology.connectsAll() && names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK) {
-            reportUnreached(new Reachability(topology, context.self().name(), names).unreached());
+        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK
+                && !CheckedTopology.silent(topology).connectsAll()) {
+            reportUnreached(new Reachability(
+                            CheckedTopology.silent(topology), context.self().name(), names)
+                    .unreached());
         }
-        return neighbourNames(topology, names).stream()
-                .distinct()
-                .map(name -> Collections.binarySearch(names, name))
-                .filter(index -> index >= 0)
-                .map(vertices::get)
-                .toList();
+        return new CheckedTopology(topology, this::reportFailure)
+                .neighbours(context.self().name(), names).stream()
+                        .distinct()
+                        .map(name -> Collections.binarySearch(names, name))
+                        .filter(index -> index >= 0)
+                        .map(vertices::get)
+                        .toList();
     }
 
     /** Reports the unreachable members, with one name as an example, if their number has changed. */
@@ -179,15 +183,9 @@ abstract class Strategy {
         }
     }
 
-    /** Calls the topology, which is application code. If it throws, reports that and returns all peers. */
-    private List<String> neighbourNames(Topology topology, List<String> names) {
-        try {
-            return topology.neighbours(context.self().name(), names);
-        } catch (RuntimeException fault) {
-            context.add(new Effect.Refused(
-                    context.self(),
-                    "the topology of topic '" + topic.name() + "' failed, updates go to all peers: " + fault));
-            return names;
-        }
+    private void reportFailure(Throwable fault) {
+        context.add(new Effect.Refused(
+                context.self(),
+                "the topology of topic '" + topic.name() + "' failed, updates go to all peers: " + fault));
     }
 }
