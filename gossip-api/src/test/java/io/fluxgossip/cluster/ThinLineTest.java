@@ -406,4 +406,35 @@ class ThinLineTest {
         // With an exchange of each node in each second, a value waits a third of a second on average.
         assertThat(lags / 600).isLessThan(60 * 4);
     }
+
+    @ParameterizedTest
+    @CsvSource({"n1, 0", "n1, 12500000", "n2, 0", "n2, 12500000"})
+    void nodeThatPausesIsNotTakenForAThinLine(String pausing, long bytesPerSecond) {
+        TopicSpec<String, byte[]> spec = spec("t", "async");
+        Topic<String, byte[]> writer = start(4, spec);
+        cluster.latency(Duration.ofMillis(20), Duration.ofMillis(30));
+        if (bytesPerSecond > 0) {
+            cluster.bandwidth(pausing, bytesPerSecond);
+        }
+        List<Long> delays = new ArrayList<>();
+        cluster.topics(spec)
+                .forEach(topic -> topic.changes().subscribe(change -> {
+                    if (change instanceof Change.Put<String, byte[]> put) {
+                        delays.add(cluster.time().toMillis() - Long.parseLong(put.key()));
+                    }
+                }));
+
+        for (int i = 0; i < 900; i++) {
+            writer.put(Long.toString(cluster.time().toMillis()), new byte[4_000])
+                    .subscribe();
+            cluster.advance(Duration.ofMillis(250));
+            if (i % 3 == 0) {
+                cluster.pause(pausing, Duration.ofMillis(900));
+                cluster.advance(Duration.ofMillis(900));
+            }
+        }
+        cluster.runUntilConverged();
+
+        assertThat(Collections.max(delays)).isLessThan(4_500);
+    }
 }

@@ -55,6 +55,7 @@ final class Inflow {
     private boolean wasLastBulkSlow;
     private long activeMillis;
     private boolean isInMessage;
+    private long messageStartMillis;
     private boolean hasPushed;
 
     // The speed of the connection is measured between trials.
@@ -76,8 +77,16 @@ final class Inflow {
     }
 
     void onPart(long nowMillis) {
+        if (!isInMessage) {
+            messageStartMillis = nowMillis;
+        }
         activeMillis = nowMillis;
         isInMessage = true;
+    }
+
+    /** Returns for how long the last message has been arriving in parts, counted from this time at the earliest. */
+    long arrivalMillisSince(long millis, long nowMillis) {
+        return activeMillis < millis ? 0 : nowMillis - Math.max(millis, messageStartMillis);
     }
 
     void onEntries(String topic, Delta delta, int bytes, boolean isPush, long nowMillis) {

@@ -242,17 +242,18 @@ public final class Sources {
     /** Records the entries of an answer. Bulk shows how fast the peer is. */
     void onAnswer(PeerSync sync, String topic, Delta delta) {
         int bytes = WireSize.delta(delta);
-        onEntries(sync, topic, delta, bytes, /* isPush= */ false);
+        Inflow inflow = onEntries(sync, topic, delta, bytes, /* isPush= */ false);
         if (bytes < PushQueue.BULK_BYTES) {
             return;
         }
         long now = context.nowMillis();
         double speed = (double) bytes / Math.max(1, sync.transferMillis());
-        boolean isCongested = sync.transferMillis() >= CONGESTED_MILLIS;
-        sync.setSlowDelivery(
-                sync.transferMillis() < NOTICEABLE_MILLIS
-                        ? null
-                        : new Delivery(speed, isCongested, now + SLOW_PEER_MILLIS));
+        // An answer that was late, and then arrived at once, has waited for a process and not for the line.
+        boolean isSlow = inflow != null
+                && Math.min(sync.transferMillis(), inflow.arrivalMillisSince(sync.sentMillis(), now))
+                        >= NOTICEABLE_MILLIS;
+        boolean isCongested = isSlow && sync.transferMillis() >= CONGESTED_MILLIS;
+        sync.setSlowDelivery(isSlow ? new Delivery(speed, isCongested, now + SLOW_PEER_MILLIS) : null);
         for (Run run : delta.runs()) {
             HistoryId history = new HistoryId(topic, run.origin());
             Delivery previous = deliveries.get(history);
