@@ -28,7 +28,8 @@ public sealed interface Change<K, V> {
     /**
      * A key has a new value.
      *
-     * @param previous the value that this subscriber saw last; null if there was none or it could not be read
+     * @param previous the value that this subscriber saw last, or that {@link Watch#updatesOnly} has left out; null if
+     *     there was none or it could not be read
      * @param version when and where it was written; {@code version().origin()} names the node
      * @param concurrent whether the writer did not know of {@code previous}, so that this earlier write is lost: see
      *     {@link Topic#conflicts}

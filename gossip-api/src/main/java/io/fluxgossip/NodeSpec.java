@@ -181,14 +181,17 @@ public final class NodeSpec {
      *
      * <ul>
      *   <li>A topic does not become ready while its codecs cannot decode most of a sample of at least five values, or
-     *       while the other members have opened it as another kind. Writes to it fail with a {@link NotReadyException}
-     *       from the moment at which that is found. This lasts only while another member has the topic open and is
-     *       ready.
+     *       while the other members have opened it as another kind. This lasts only while another member has the topic
+     *       open and is ready, and no ready member has lost its own ability to read the topic.
+     *   <li>Writes wait for the check of their topic, and fail with a {@link NotReadyException} if it is held back.
+     *       Later writes of the same thread wait behind them. If a check takes more than 10 s, or the node leaves or
+     *       closes, all writes are applied without waiting from then on.
      *   <li>{@link Topic#update} fails for a value that another node owns.
      * </ul>
      *
-     * <p>Only the first readiness of a node is held back. After {@link GossipNode#ready()} has completed, or all open
-     * topics have been ready for a minute, these mistakes are only reported.
+     * <p>Only the topics that a node opens before its first readiness are held back. In those that it opens after
+     * {@link GossipNode#ready()} has completed, or all open topics have been ready for a minute, mistakes are only
+     * reported.
      *
      * @since 0.1.0
      */

@@ -54,7 +54,8 @@ public final class Watch<K> {
 
     /**
      * Leaves out the current entries and the {@link Change.CaughtUp} after them. The subscriber gets every change that
-     * is made after {@code subscribe} has returned.
+     * is made after {@code subscribe} has returned. The first change of a key has the value from the time of the
+     * subscription as {@code previous}, so a subscriber that stalls keeps those values in the heap.
      */
     public Watch<K> updatesOnly() {
         return new Watch<>(parts.keys(), parts.prefix(), parts.isWanted(), true);

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -179,6 +180,32 @@ class LaggingSubscribersTest {
             }
 
             assertThat(order).hasSize(20_000).isSorted();
+        }
+    }
+
+    @Test
+    void stalledSubscriberOfUpdatesGetsTheValuesOfItsSubscriptionAsPrevious() {
+        try (SimulatedCluster alone = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> documents = alone.node("n1").topic(TopicSpec.of("d", Codec.utf8(), Codec.utf8()));
+            IntConsumer refresh = round -> IntStream.range(0, 1_000)
+                    .forEach(key ->
+                            documents.put("k" + key, round + "x".repeat(5_000)).subscribe());
+            refresh.accept(0);
+            Sinks.Empty<Void> stall = Sinks.empty();
+            List<String> replaced = new ArrayList<>();
+            documents
+                    .changes(Watch.<String>all().updatesOnly())
+                    .concatMap(change -> stall.asMono().thenReturn(change), 0)
+                    .map(change -> (Change.Put<String, String>) change)
+                    .subscribe(put -> replaced.add(String.valueOf(put.previous())
+                                    .charAt(0) + " by " + put.value().charAt(0)));
+
+            IntStream.rangeClosed(1, 4).forEach(refresh);
+            alone.advance(Duration.ofSeconds(1));
+            stall.emitEmpty(Sinks.EmitFailureHandler.FAIL_FAST);
+            alone.advance(Duration.ofSeconds(1));
+
+            assertThat(replaced).hasSize(1_000).containsOnly("0 by 4");
         }
     }
 }

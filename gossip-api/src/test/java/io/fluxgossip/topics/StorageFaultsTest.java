@@ -328,4 +328,24 @@ class StorageFaultsTest {
         assertThat(List.of(topic.keys(), other.keys())).containsOnly(Set.of("later"));
         assertThat(crashAndRestart(node -> node).topic(SPEC).keys()).containsOnly("kept", "later");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"close", "leave", "leave the topic"})
+    void writeThatWaitsUntilItsTopicIsReadIsStoredBeforeTheEnd(String end) {
+        storeADeletedValueOnDiskOnly();
+        readings = records -> records.delaySubscription(Duration.ofSeconds(3), cluster.scheduler());
+        GossipNode node = cluster.node("n1");
+        Topic<String, String> topic = node.topic(SPEC);
+        CompletableFuture<Version> write = topic.put("early", "v").toFuture();
+
+        switch (end) {
+            case "close" -> node.close();
+            case "leave" -> node.leave().subscribe();
+            default -> topic.leave().subscribe();
+        }
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(write).isCompleted();
+        assertThat(crashAndRestart(settings -> settings).topic(SPEC).keys()).containsOnly("kept", "early");
+    }
 }

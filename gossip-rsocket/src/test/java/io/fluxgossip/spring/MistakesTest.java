@@ -2,14 +2,24 @@ package io.fluxgossip.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.Cluster;
 import io.fluxgossip.rsocket.LogLines;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
+import reactor.core.publisher.Flux;
 
 /** Mistakes in the settings of an application are reported, and refused if it is strict. */
 class MistakesTest {
@@ -58,6 +68,45 @@ class MistakesTest {
                     .run(context -> assertThat(context).hasNotFailed());
 
             assertThat(log.count("without the dependency dev.openfeature:sdk")).isOne();
+        }
+    }
+
+    /** A bean blocks until the node is ready, before a topic is opened that this version cannot read. */
+    @Configuration(proxyBeanMethods = false)
+    static class WaitsBeforeTheLastTopic {
+        @Bean
+        String announcement(GossipNode node, Topic<String, String> flags) {
+            node.ready().block(Applications.LIMIT);
+            return "announced";
+        }
+
+        @Bean
+        @DependsOn("announcement")
+        TopicSpec<String, Long> tickets() {
+            return TopicSpec.of("tickets", Codec.utf8(), Codec.json(Long.class));
+        }
+    }
+
+    @Test
+    void strictApplicationChecksATopicBeanThatIsOpenedAfterABeanHasWaitedForTheNode() {
+        try (Cluster cluster = new Cluster()) {
+            GossipNode old = cluster.start("old");
+            Topic<String, String> texts = old.topic(TopicSpec.of("tickets", Codec.utf8(), Codec.utf8()));
+            texts.putAll(Flux.range(0, 10).map(i -> Map.entry("t" + i, "text"))).block(Applications.LIMIT);
+
+            Applications.shop()
+                    .withUserConfiguration(WaitsBeforeTheLastTopic.class)
+                    .withPropertyValues(
+                            "fluxgossip.cluster=test", "fluxgossip.strict=true", "fluxgossip.seeds=" + old.address())
+                    .run(context -> {
+                        GossipNode node = context.getBean(GossipNode.class);
+                        CompletableFuture<Void> ready = node.ready().toFuture();
+
+                        Cluster.await(
+                                "the topic is held back",
+                                () -> node.currentHealth().reasons().toString().contains("'tickets' is held back"));
+                        assertThat(ready).isNotDone();
+                    });
         }
     }
 }
