@@ -32,7 +32,11 @@ final class Storm {
 
     /** Runs a plan up to the end of a phase, and returns its violations; empty if it has kept all guarantees. */
     static List<Violation> run(Plan plan, Phase last, Consumer<String> trace) {
-        World world = new World(plan, trace);
+        return run(new World(plan, trace), last);
+    }
+
+    /** Runs the plan of a new world, and closes the world. */
+    static List<Violation> run(World world, Phase last) {
         try (world) {
             run(world, addCheckers(world), last);
         } catch (RuntimeException | AssertionError failure) {
