@@ -37,7 +37,7 @@ import java.util.Set;
  * </ol>
  *
  * <p>If too much differs for a sketch, the peer's whole state is streamed instead. The requests are only queued here;
- * {@link PeerSync} sends them.
+ * {@link PeerRequests} sends them.
  *
  * <p>The sketch covers the versions before the first write that the peer does not know, as far as the remembered
  * superseded writes allow, so it contains only what has diverged, at 28 bytes per symbol. It is given up at half a
@@ -122,7 +122,7 @@ public final class DivergenceRepairs {
             check.endSketch();
         } else if (!expectsMore || sketch.isHopeless()) {
             check.endSketch();
-            sync.streamState(topic, Digest.EMPTY);
+            sync.streams().streamState(topic, Digest.EMPTY);
         }
     }
 

@@ -232,7 +232,7 @@ public final class ExchangeInitiator {
                 pushScheduler.sendLacking(sync.link(), topic, response.wants());
                 repairs.checkPending(sync, topic);
                 if (response.more()) {
-                    sync.fetchState(topic, topic.replica().knownDigest());
+                    sync.streams().fetchState(topic, topic.replica().knownDigest());
                 }
             }
             return List.of();
@@ -326,7 +326,7 @@ public final class ExchangeInitiator {
             }
             if (mayPull() && !membership.isLeaving() && isLargeAndUnknown(digest, theirs)) {
                 // A request would have to name each origin. What the peer lacks is pushed when the stream has ended.
-                sync.fetchState(topic, Digest.EMPTY);
+                sync.streams().fetchState(topic, Digest.EMPTY);
                 return List.of();
             }
             Digest ahead = topic.replica().originsAhead(theirs);
@@ -345,7 +345,7 @@ public final class ExchangeInitiator {
                     topic.recipients().all().stream().filter(links::isConnected).toList();
             topic.following()
                     .onDigest(sync.peer(), theirs, holders)
-                    .forEach(member -> PeerSync.of(links.to(member)).wantDigest(topic.name()));
+                    .forEach(member -> PeerSync.of(links.to(member)).waiting().wantDigest(topic.name()));
         }
 
         private boolean isLargeAndUnknown(PeerDigest digest, Digest theirs) {
@@ -368,12 +368,12 @@ public final class ExchangeInitiator {
             boolean lacksMany =
                     isFetching && topic.replica().deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER);
             if (isFetching && !lacksMany) {
-                sync.dueTopics().takeBackFromPeer(topic.name());
+                sync.waiting().dueTopics().takeBackFromPeer(topic.name());
             }
             return lacksMany
                     && !membership.isLeaving()
                     && !context.isObserver()
-                    && sync.dueTopics().leaveToPeer(topic.name(), ahead);
+                    && sync.waiting().dueTopics().leaveToPeer(topic.name(), ahead);
         }
 
         private List<DigestRequest> requestMissing(PeerDigest digest, Digest theirs) {
@@ -394,7 +394,9 @@ public final class ExchangeInitiator {
             LongPredicate wantsUnknownOrigin =
                     watermark -> !skipsRecent || !topic.missingUpdates().shouldAwaitUnknownOrigin(watermark);
             Optional<DigestRequest> request = digest.requestMissing(behind, wantsUnknownOrigin);
-            return request.isPresent() && sync.claimSource(topic) ? List.of(request.get()) : List.of();
+            return request.isPresent() && sources.claimOrMakeDue(topic.name(), sync)
+                    ? List.of(request.get())
+                    : List.of();
         }
 
         /** Returns the origins whose writes are not on their way. The others are requested if they fail to arrive. */
@@ -404,7 +406,7 @@ public final class ExchangeInitiator {
                 if (sources.checkPushed(topic, origin, null)) {
                     topic.missingUpdates().await(origin, theirs.watermark(origin), sync.peer(), 0);
                 } else if (sources.isExpectedOtherwise(new HistoryId(topic.name(), origin), sync)) {
-                    sync.gaps().add(topic.name(), origin, theirs.watermark(origin));
+                    sync.waiting().gaps().add(topic.name(), origin, theirs.watermark(origin));
                 } else {
                     missing.put(origin, known);
                 }
@@ -417,7 +419,7 @@ public final class ExchangeInitiator {
             boolean isReplicaEmpty = topic.replica().fingerprint().equals(Fingerprint.EMPTY);
             if (isReplicaEmpty) {
                 if (mayPull()) {
-                    sync.fetchState(topic, Digest.EMPTY);
+                    sync.streams().fetchState(topic, Digest.EMPTY);
                 }
                 return List.of();
             }
@@ -431,7 +433,7 @@ public final class ExchangeInitiator {
             if (sketch.isDecoded() || sketch.isHopeless()) {
                 return finishSketch(sketch);
             }
-            sync.beginSketch(topic.name(), sketch);
+            sync.streams().beginSketch(topic.name(), sketch);
             return List.of();
         }
 
@@ -444,7 +446,7 @@ public final class ExchangeInitiator {
 
         private List<DigestRequest> requestWholeDigest(DigestRequest.Listing listing) {
             if (isInitialSync) {
-                sync.dueTopics().continueInNextExchange(topic.name());
+                sync.waiting().dueTopics().continueInNextExchange(topic.name());
             }
             return List.of(listing);
         }
@@ -460,7 +462,8 @@ public final class ExchangeInitiator {
         }
         boolean expectsMore = sketch.add(symbols.from(), symbols.symbols()) && !symbols.last();
         if (!expectsMore || sketch.isDecoded() || sketch.isHopeless()) {
-            sync.endSketch(topic.name(), new Comparison(topic, sync, sketch.isInitialSync()).finishSketch(sketch));
+            sync.streams()
+                    .endSketch(topic.name(), new Comparison(topic, sync, sketch.isInitialSync()).finishSketch(sketch));
         }
     }
 
@@ -475,9 +478,9 @@ public final class ExchangeInitiator {
         }
         boolean isEmpty = piece.delta().isEmpty() && piece.beyondGaps().isEmpty();
         if (piece.last()) {
-            sync.endStateStream(piece.topic());
+            sync.streams().endState(piece.topic());
         } else if (isEmpty && sync.streams().hasStateStream(piece.topic())) {
-            sync.abortStateStream(piece.topic());
+            sync.streams().abortState(piece.topic());
         }
     }
 
@@ -494,9 +497,9 @@ public final class ExchangeInitiator {
         sources.onPiece(sync, piece);
         boolean isRepeated = !duplicates.isEmpty()
                 && duplicates.size() == piece.delta().runs().size();
-        int repeatedPieces = sync.streams().onPiece(topic.name(), isRepeated, context.nowMillis());
+        int repeatedPieces = sync.streams().onPiece(topic.name(), isRepeated);
         if (repeatedPieces >= MAX_REPEATED_PIECES && difference == null && !piece.last()) {
-            sync.leaveOutOfStream(topic, piece.delta().origins());
+            sync.streams().leaveOut(topic, piece.delta().origins());
         }
         if (piece.last()) {
             if (difference != null) {

@@ -190,7 +190,7 @@ public final class ExchangeResponder {
         }
         Message.StateRequest state = (Message.StateRequest) request;
         if (topic != null && link != null) {
-            PeerSync.of(link).dueTopics().leaveToPeer(topic.name(), Digest.EMPTY);
+            PeerSync.of(link).waiting().dueTopics().leaveToPeer(topic.name(), Digest.EMPTY);
         }
         OutgoingStreams streams =
                 link == null ? new OutgoingStreams() : PeerSync.of(link).outgoing();

@@ -122,22 +122,27 @@ final class Gaps {
         isAnswered = true;
     }
 
-    /**
-     * Checks the requested gaps, and adds those that are to be requested again to {@code retryAt}.
-     *
-     * @param retryAt these gaps, or those of another peer; in the second case this peer is still expected to answer
-     */
-    void check(Gaps retryAt) {
+    /** Checks the requested gaps, and has those requested again whose turn it is. */
+    void check() {
+        Map<HistoryId, Gap> retries = countCheck();
+        retries.forEach((history, gap) -> unrequested.merge(history, gap, Gap::merge));
+        requested.keySet().removeAll(retries.keySet());
+    }
+
+    /** Checks the requested gaps, and has another peer asked for them too. This peer is still expected to answer. */
+    void checkAndCopyTo(Gaps ofOtherPeer) {
+        countCheck().forEach((history, gap) -> ofOtherPeer.unrequested.merge(history, gap, Gap::merge));
+    }
+
+    /** Drops the requested gaps that have ended, counts a check for the others, and returns those due for a retry. */
+    private Map<HistoryId, Gap> countCheck() {
         requested.entrySet().removeIf(gap -> isFilled(gap) || gap.getValue().checks() >= MAX_CHECKS);
         if (isAnswered) {
             requested.replaceAll((history, gap) -> new Gap(gap.upTo(), gap.checks() + 1));
         }
         Map<HistoryId, Gap> retries = new LinkedHashMap<>(requested);
         retries.values().removeIf(gap -> isAnswered && !gap.isRetryDue());
-        retries.forEach((history, gap) -> retryAt.unrequested.merge(history, gap, Gap::merge));
-        if (retryAt == this) {
-            requested.keySet().removeAll(retries.keySet());
-        }
+        return retries;
     }
 
     void forget(String topic) {

@@ -67,8 +67,7 @@ public final class LackingWrites implements WriteTransfer {
         }
         PeerSync sync = syncs.with(peer);
         repairs.request(sync, topic, byVersion);
-        sync.sendNextRequest(); // gaps first: they usually bring most of the writes
-        sync.sendNextRequest(List.of(), /* mayRepair= */ true);
+        sync.waiting().sendNextWithRepairsLast();
     }
 
     @Override
@@ -101,7 +100,7 @@ public final class LackingWrites implements WriteTransfer {
                         versions.stream()
                                 .limit(Math.max(1, entries.runs().size()))
                                 .toList());
-                PeerSync.of(link).sendNextRequest(List.of(), /* mayRepair= */ true);
+                PeerSync.of(link).waiting().sendNextWithRepairsFirst();
             }
         }
     }
@@ -114,7 +113,7 @@ public final class LackingWrites implements WriteTransfer {
 
     @Override
     public void compare(NodeId peer, OpenTopic topic) {
-        syncs.with(peer).wantDigest(topic.name());
+        syncs.with(peer).waiting().wantDigest(topic.name());
     }
 
     @Override

@@ -35,9 +35,8 @@ public final class PeerSyncs implements PullRequests {
     private final Topics topics;
     private final ConnectionPool links;
     private final Membership membership;
-    private final RttEstimator roundTrips;
     private final Sources sources;
-    private final DivergedPeers divergedPeers = new DivergedPeers();
+    private final SyncParts parts;
 
     public PeerSyncs(
             CoreContext context,
@@ -53,11 +52,11 @@ public final class PeerSyncs implements PullRequests {
         this.topics = topics;
         this.links = links;
         this.membership = membership;
-        this.roundTrips = roundTrips;
+        this.parts = new SyncParts(context, topics, links, membership, sources, roundTrips, new DivergedPeers());
     }
 
     public PeerSync create(PeerLink link) {
-        return new PeerSync(link, context, topics, links, membership, sources, divergedPeers, roundTrips);
+        return new PeerSync(link, parts);
     }
 
     /** Returns the conversation with a peer, and opens a connection if there is none. */
@@ -74,7 +73,7 @@ public final class PeerSyncs implements PullRequests {
 
     @Override
     public void compareSoon(NodeId peer, OpenTopic topic) {
-        with(peer).wantDigest(topic.name());
+        with(peer).waiting().wantDigest(topic.name());
     }
 
     @Override
@@ -93,7 +92,7 @@ public final class PeerSyncs implements PullRequests {
             if (sources.checkPushed(topic, origin, peer)) {
                 topic.missingUpdates().await(origin, upTo, peer, 0);
             } else {
-                with(peer).gaps().add(topic.name(), origin, upTo);
+                with(peer).waiting().gaps().add(topic.name(), origin, upTo);
             }
         }
     }
@@ -104,7 +103,7 @@ public final class PeerSyncs implements PullRequests {
         wait.firstAnnouncer().ifPresent(announcer -> {
             wait.recordRequest(announcer, context.nowMillis());
             PeerSync sync = with(announcer);
-            sync.gaps().add(topic.name(), origin, wait.upTo());
+            sync.waiting().gaps().add(topic.name(), origin, wait.upTo());
             sync.sendNextRequest();
         });
     }
@@ -150,7 +149,7 @@ public final class PeerSyncs implements PullRequests {
         if (peers.contains(member)
                 && mayFetch(member, topic, version)
                 && !topic.mode().pushes()) {
-            with(member).gaps().addAwaited(topic.name(), version);
+            with(member).waiting().gaps().addAwaited(topic.name(), version);
             with(member).sendNextRequest();
         }
     }
@@ -184,14 +183,14 @@ public final class PeerSyncs implements PullRequests {
     public void compareWithAll(OpenTopic topic) {
         for (PeerLink link : links.up()) {
             if (topic.mayRead(link.peer())) {
-                PeerSync.of(link).compareNow(topic.name());
+                PeerSync.of(link).waiting().compareNow(topic.name());
             }
         }
     }
 
     /** Compares all topics with one peer, as soon as it is connected and idle. */
     public void compareAllTopics(PeerLink link) {
-        PeerSync.of(link).dueTopics().addAll(topics.namesReadableBy(link.peer()));
+        PeerSync.of(link).waiting().dueTopics().addAll(topics.namesReadableBy(link.peer()));
         PeerSync.of(link).sendNextRequest();
     }
 
@@ -213,7 +212,7 @@ public final class PeerSyncs implements PullRequests {
             if (sync != null
                     && sync.phase() != PeerSync.Phase.CONNECTING
                     && !sync.streams().hasStateStream(topic.name())) {
-                sync.streamState(topic, request.known());
+                sync.streams().streamState(topic, request.known());
             }
         });
     }
@@ -227,16 +226,16 @@ public final class PeerSyncs implements PullRequests {
 
     /** Lets other peers be the source of the topics that were being fetched over a closed connection. */
     public void onLinkClosed(PeerLink link) {
-        topics.names().forEach(PeerSync.of(link)::releaseSource);
+        topics.names().forEach(topic -> sources.release(topic, PeerSync.of(link)));
     }
 
     /** Ends the sketches and the fetch of a closed topic, so that no exchange waits for them. */
     public void onTopicClosed(String topic) {
-        divergedPeers.forget(topic);
+        parts.divergedPeers().forget(topic);
         for (PeerLink link : links.up()) {
             PeerSync sync = PeerSync.of(link);
             if (sync.streams().sketch(topic) != null) {
-                sync.endSketch(topic, List.of());
+                sync.streams().endSketch(topic, List.of());
             }
         }
         sources.forget(topic);
@@ -244,6 +243,6 @@ public final class PeerSyncs implements PullRequests {
 
     /** Drops what is remembered of nodes that are not members any more. */
     public void forgetDeparted() {
-        divergedPeers.retain(peers::contains);
+        parts.divergedPeers().retain(peers::contains);
     }
 }

@@ -55,7 +55,7 @@ public final class Receiver {
         if (sync != null) {
             links.markUsed(sync.link());
             sync.link().onReceived(context.nowMillis());
-            sync.sendNextRequest(followUps, /* mayRepair= */ true);
+            sync.sendAfterMessage(followUps);
         }
     }
 

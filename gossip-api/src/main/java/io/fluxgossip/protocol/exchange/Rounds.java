@@ -132,7 +132,7 @@ public final class Rounds {
                 .toList();
         SetMultimap<NodeId, OpenTopic> plan = visits.plan(partial, regularPeer);
         for (NodeId holder : plan.keys()) {
-            syncs.with(holder).visit(plan.get(holder));
+            syncs.with(holder).waiting().visit(plan.get(holder));
         }
     }
 
@@ -250,7 +250,7 @@ public final class Rounds {
             }
         }
         DigestRequest request = DigestForms.opening(topic, sync::digests, context);
-        if (!(request instanceof DigestRequest.Compare) && sync.isTransferring(topic.name())) {
+        if (!(request instanceof DigestRequest.Compare) && syncs.sources().isTransferring(topic.name())) {
             request = topic.compareRequestForDigest();
         }
         if (request instanceof DigestRequest.Filter filter) {
@@ -261,7 +261,7 @@ public final class Rounds {
 
     private void transferWholeState(PeerSync sync, OpenTopic topic) {
         if (topic.mayPull() && !sync.streams().hasStateStream(topic.name())) {
-            sync.streamState(topic, Digest.EMPTY);
+            sync.streams().streamState(topic, Digest.EMPTY);
         }
         if (topic.mayPush()) {
             topic.replica().histories().keySet().forEach(origin -> pushTargets.resend(sync.peer(), topic, origin, 0));

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.message.Delta;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.message.Run;
@@ -110,20 +111,22 @@ public final class Sources {
     // Fetched topics
 
     /**
-     * Makes a peer the source of a topic, unless another one is and makes progress; returns whether it is the source.
+     * Makes a peer the source of a topic, and returns true, unless another one is and makes progress. The topic is then
+     * due, and compared with this peer afterwards.
      */
-    boolean claim(String topic, PeerSync sync) {
+    boolean claimOrMakeDue(String topic, PeerSync sync) {
         if (!isAvailableTo(topic, sync)) {
+            sync.waiting().dueTopics().add(topic);
             return false;
         }
         PeerSync previous = fetched.put(topic, sync);
         if (previous != null && !previous.equals(sync)) {
-            previous.abortStateStream(topic);
+            previous.streams().abortState(topic);
         }
         return true;
     }
 
-    /** Returns whether {@link #claim} would succeed. */
+    /** Returns whether {@link #claimOrMakeDue} would succeed. */
     boolean isAvailableTo(String topic, PeerSync sync) {
         PeerSync source = fetched.get(topic);
         return source == null
@@ -133,20 +136,40 @@ public final class Sources {
 
     private boolean isAdvancing(PeerSync source, String topic, long patienceMillis) {
         Inflow inflow = inflowOf(source);
-        return inflow == null ? !source.hasStalled(topic, patienceMillis) : !inflow.isSlow(context.nowMillis());
+        return inflow == null
+                ? !source.streams().hasStalled(topic, patienceMillis)
+                : !inflow.isSlow(context.nowMillis());
     }
 
     boolean isSource(String topic, PeerSync sync) {
         return sync.equals(fetched.get(topic));
     }
 
-    /** Returns whether the peer was the source. */
-    boolean release(String topic, PeerSync sync) {
-        return fetched.remove(topic, sync);
+    /** Lets other peers be the source of a topic. Those that waited for it are asked at the end of the input. */
+    void release(String topic, PeerSync sync) {
+        if (fetched.remove(topic, sync)) {
+            context.defer(FollowUp.FETCHES);
+        }
     }
 
-    boolean isAnyTopicFetched() {
-        return !fetched.isEmpty();
+    /** Releases the topics that an answer has brought completely: neither a stream nor a further request follows. */
+    void releaseFinished(PeerSync sync, List<DigestRequest> followUps) {
+        for (String topic : fetchedWithoutStream(sync)) {
+            if (followUps.stream().noneMatch(request -> request.topic().equals(topic))) {
+                release(topic, sync);
+            }
+        }
+    }
+
+    /** Returns the topics that are being fetched from a peer by exchanges, in the order of their names. */
+    List<String> fetchedWithoutStream(PeerSync sync) {
+        return fetched.isEmpty()
+                ? List.of()
+                : fetched.keySet().stream()
+                        .filter(topic ->
+                                isSource(topic, sync) && !sync.streams().hasStateStream(topic))
+                        .sorted()
+                        .toList();
     }
 
     void onEntriesRequested(PeerSync sync) {
@@ -213,7 +236,7 @@ public final class Sources {
     void onPart(PeerSync sync) {
         Inflow inflow = busy(sync);
         inflow.onPart(context.nowMillis());
-        sync.streams().onPart(context.nowMillis());
+        sync.streams().onPart();
         long silentMillis = context.nowMillis()
                 - Math.max(inflow.startMillis, sync.link().pushes().sentMillis());
         if (silentMillis >= context.config().detection().timeout().toMillis() / 2) {
@@ -329,7 +352,7 @@ public final class Sources {
         inflow.pushed.add(history);
         PeerSync source = fetched.get(topic.name());
         if (source != null) {
-            source.leaveOutOfStream(topic, List.of(history.origin()));
+            source.streams().leaveOut(topic, List.of(history.origin()));
         }
         return false;
     }

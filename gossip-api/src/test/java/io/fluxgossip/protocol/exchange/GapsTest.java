@@ -39,7 +39,7 @@ class GapsTest {
     @Test
     void noGapCausesNoRequest() {
         Gaps gaps = gaps(Map.of());
-        gaps.check(gaps);
+        gaps.check();
         assertThat(due(gaps)).isEmpty();
         assertThat(gaps.hasUnrequested()).isFalse();
         assertThat(gaps.hasUnfilled()).isFalse();
@@ -99,7 +99,7 @@ class GapsTest {
         assertThat(due(gaps)).isEmpty();
         held.put(A, 9L);
         gaps.onAnswered();
-        gaps.check(gaps);
+        gaps.check();
         assertThat(due(gaps)).containsExactly(request("t", A, 9));
     }
 
@@ -122,7 +122,7 @@ class GapsTest {
         ask(gaps);
         assertThat(gaps.hasUnfilled()).isTrue();
         held.put(A, 9L);
-        gaps.check(gaps);
+        gaps.check();
         assertThat(gaps.hasUnfilled()).isFalse();
         assertThat(due(gaps)).isEmpty();
     }
@@ -134,7 +134,7 @@ class GapsTest {
         ask(gaps);
         gaps.onAnswered();
         for (int check = 0; check < 100; check++) {
-            gaps.check(gaps);
+            gaps.check();
             assertThat(ask(gaps)).isTrue();
         }
     }
@@ -147,7 +147,7 @@ class GapsTest {
         List<Integer> asked = new ArrayList<>();
         for (int check = 1; check <= 100; check++) {
             gaps.onAnswered();
-            gaps.check(gaps);
+            gaps.check();
             if (ask(gaps)) {
                 asked.add(check);
             }
@@ -167,7 +167,7 @@ class GapsTest {
         for (int check = 1; check <= 16; check++) {
             gaps.onAnswered();
             gaps.add("t", A, 9);
-            gaps.check(gaps);
+            gaps.check();
             if (ask(gaps)) {
                 asked.add(check);
             }
@@ -182,12 +182,12 @@ class GapsTest {
         for (int check = 1; check <= 3; check++) {
             ask(silent);
             silent.onAnswered();
-            silent.check(silent);
+            silent.checkAndCopyTo(silent);
         }
         silent.add("t", B, 9);
         ask(silent);
         Gaps other = gaps(Map.of());
-        silent.check(other);
+        silent.checkAndCopyTo(other);
         Digest both = new Digest(new TreeMap<>(Map.of(A, 0L, B, 0L)));
         assertThat(due(other)).containsExactly(new DigestRequest.Fragment("t", both));
     }
@@ -199,12 +199,12 @@ class GapsTest {
         Gaps other = gaps(held);
         silent.add("t", A, 9);
         ask(silent);
-        silent.check(other);
+        silent.checkAndCopyTo(other);
         assertThat(due(other)).containsExactly(request("t", A, 0));
         assertThat(due(silent)).isEmpty();
         assertThat(silent.hasUnfilled()).isTrue();
         held.put(A, 9L);
-        silent.check(other);
+        silent.checkAndCopyTo(other);
         assertThat(silent.hasUnfilled()).isFalse();
         assertThat(due(other)).as("it has come").isEmpty();
     }

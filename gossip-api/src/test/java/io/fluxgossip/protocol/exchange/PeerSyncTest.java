@@ -3,69 +3,34 @@ package io.fluxgossip.protocol.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.exchange.PeerSync.Phase;
-import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.link.Conversation;
-import io.fluxgossip.protocol.link.Outbox;
-import io.fluxgossip.protocol.link.PeerLink;
-import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Membership;
-import io.fluxgossip.protocol.membership.PeerSelection;
-import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.sketch.IncomingDigestSketch;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.OpenTopic;
-import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The phases of the conversation with a peer, its timeouts, and the order of its requests. */
 class PeerSyncTest {
 
     private static final long SECOND = 1_000;
-    private static final NodeId SELF = new NodeId("a", 1);
-    private static final NodeId PEER = new NodeId("b", 1);
+    private static final NodeId SELF = Conversations.SELF;
+    private static final NodeId PEER = Conversations.PEER;
     private static final SketchKey KEY = new SketchKey(1, 2);
     private static final DigestRequest A = new DigestRequest.Fragment("a", Digest.EMPTY);
     private static final DigestRequest B = new DigestRequest.Fragment("b", Digest.EMPTY);
 
-    private final CoreContext context = new CoreContext(NodeConfig.of(SELF), new SplittableRandom(1));
-    private final Peers peers = new Peers(SELF);
-    private final Topics topics = new Topics(context);
-    private final KnownNodes nodes = new KnownNodes(SELF);
-    private final RttEstimator roundTrips = new RttEstimator(100);
-    private final ConnectionPool links = new ConnectionPool(context, peers, nodes, this::create);
-    private final Membership membership = new Membership(
-            context, peers, nodes, new PeerSelection(context, peers, nodes, links), new Outbox(context, links));
-    private final PeerSyncs syncs = new PeerSyncs(
-            context,
-            peers,
-            topics,
-            links,
-            membership,
-            roundTrips,
-            new Sources(context, nodes, new Outbox(context, links), roundTrips));
-    private final PeerSync sync = syncs.with(PEER);
-
-    private Conversation create(PeerLink link) {
-        return syncs.create(link);
-    }
-
-    private void pass(long millis) {
-        context.begin(context.nowMillis() + millis);
-    }
+    private final Conversations conversations = new Conversations();
+    private final CoreContext context = conversations.context;
+    private final PeerSync sync = conversations.syncs.with(PEER);
 
     /** Starts an exchange, and returns its timeout. */
     private long send() {
@@ -75,7 +40,7 @@ class PeerSyncTest {
     }
 
     private void answerAfter(long millis) {
-        pass(millis);
+        conversations.pass(millis);
         sync.onAnswer();
     }
 
@@ -86,13 +51,15 @@ class PeerSyncTest {
         sync.onAnswer();
 
         DigestResponse.Sketched sketched = new DigestResponse.Sketched("t", KEY, 1, List.of(), 0);
-        sync.beginSketch("t", new IncomingDigestSketch(false, sketched, Replica.empty(TopicConfig.of("t"), SELF), 10));
-        pass(2);
+        sync.streams()
+                .beginSketch(
+                        "t", new IncomingDigestSketch(false, sketched, Replica.empty(TopicConfig.of("t"), SELF), 10));
+        conversations.pass(2);
 
         assertThat(sync.phase()).isEqualTo(Phase.RECEIVING_SKETCHES);
         assertThat(sync.isAwaitingAnswer()).isTrue();
         assertThat(sync.roundTripMillis()).as("the time since the request").isEqualTo(2);
-        sync.endSketch("t", List.of());
+        sync.streams().endSketch("t", List.of());
         assertThat(sync.isQuiet()).isTrue();
     }
 
@@ -183,17 +150,16 @@ class PeerSyncTest {
 
     @Test
     void followUpsAreSentBeforeRepairsGapsAndDueTopics() {
-        TopicConfig config = TopicConfig.of("t");
-        topics.add(new OpenTopic(context, peers, roundTrips, config, Replica.empty(config, SELF)));
+        conversations.open("t");
         sync.onConnected();
-        sync.dueTopics().add("t");
-        sync.gaps().add("t", PEER, 5);
+        sync.waiting().dueTopics().add("t");
+        sync.waiting().gaps().add("t", PEER, 5);
         sync.divergences().of("t").queueRequests("t", KEY, List.of(new HashedVersion(1, 1)), List.of());
 
-        sync.sendNextRequest(List.of(A), /* mayRepair= */ true);
+        sync.sendAfterMessage(List.of(A));
         for (int i = 0; i < 4; i++) {
             sync.onAnswer();
-            sync.sendNextRequest(List.of(), /* mayRepair= */ true);
+            sync.sendAfterMessage(List.of());
         }
 
         assertThat(TwoCores.requests(context.takeEffects()))

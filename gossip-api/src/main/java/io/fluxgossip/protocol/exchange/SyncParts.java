@@ -1,0 +1,21 @@
+package io.fluxgossip.protocol.exchange;
+
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.Membership;
+import io.fluxgossip.protocol.topic.Topics;
+
+/**
+ * The parts of the core that the conversations with all peers share.
+ *
+ * @param roundTrips the round trips of the exchanges with all peers, from which the delay of retries is derived
+ */
+record SyncParts(
+        CoreContext context,
+        Topics topics,
+        ConnectionPool links,
+        Membership membership,
+        Sources sources,
+        RttEstimator roundTrips,
+        DivergedPeers divergedPeers) {}
