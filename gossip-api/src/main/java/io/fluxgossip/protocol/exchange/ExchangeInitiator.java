@@ -24,7 +24,6 @@ import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * peer's digest in some form: complete, with hashed origins, or as the beginning of a sketch. A digest is compared with
  * that of this node; the entries that the peer lacks are pushed, and those that this node lacks are requested. Methods
  * that return a list of requests return these <i>follow-up requests</i>, which {@link PeerSync} sends next.
- *
- * <p>A {@code sync} is null if the connection has closed since the message arrived. Entries are still applied then, but
- * nothing is requested.
  */
 public final class ExchangeInitiator {
 
@@ -85,36 +81,29 @@ public final class ExchangeInitiator {
     // Answers
 
     /** Processes the peer's clock, its member updates, and the response for each topic. */
-    List<DigestRequest> onAnswer(NodeId peer, @Nullable PeerSync sync, Message.Answer answer) {
-        if (sync == null) {
-            mergeMembers(peer, answer);
-            return new Responses(peer, null, List.of(), Set.of()).process(answer.responses());
-        }
+    List<DigestRequest> onAnswer(PeerSync sync, Message.Answer answer) {
+        NodeId peer = sync.peer();
         if (answer.clockMillis() > 0) {
             context.compareClock(peer, answer.clockMillis(), sync.roundTripMillis());
         }
         List<DigestRequest> requests = sync.requests();
         Set<String> dueTopics = sync.onAnswer();
-        mergeMembers(peer, answer);
-        List<DigestRequest> followUps = rounds.onAnswer(sync, requests, answer);
-        if (!answer.responses().isEmpty()) {
-            followUps = new ArrayList<>(followUps);
-            followUps.addAll(new Responses(peer, sync, requests, dueTopics).process(answer.responses()));
-        }
-        return sync.afterAnswer(followUps);
-    }
-
-    private void mergeMembers(NodeId peer, Message.Answer answer) {
         membership.onOwnStateDelivered(peer);
         membership.merge(peer, answer.memberUpdates());
         membership.onAnswerReceived();
+        List<DigestRequest> followUps = rounds.onAnswer(sync, requests, answer);
+        if (!answer.responses().isEmpty()) {
+            followUps = new ArrayList<>(followUps);
+            followUps.addAll(new Responses(sync, requests, dueTopics).process(answer.responses()));
+        }
+        return sync.afterAnswer(followUps);
     }
 
     /** Processes the responses of one answer. Responses for topics that are not open are ignored. */
     private final class Responses implements DigestResponse.Cases<List<DigestRequest>> {
 
         private final NodeId peer;
-        private final @Nullable PeerSync sync;
+        private final PeerSync sync;
 
         /** The requests that the responses belong to. */
         private final List<DigestRequest> requests;
@@ -125,8 +114,8 @@ public final class ExchangeInitiator {
         /** The topics whose requests allowed a sketch as the response; null until the first sketch. */
         private @Nullable Set<String> sketchable;
 
-        Responses(NodeId peer, @Nullable PeerSync sync, List<DigestRequest> requests, Set<String> dueTopics) {
-            this.peer = peer;
+        Responses(PeerSync sync, List<DigestRequest> requests, Set<String> dueTopics) {
+            this.peer = sync.peer();
             this.sync = sync;
             this.requests = requests;
             this.dueTopics = dueTopics;
@@ -185,10 +174,10 @@ public final class ExchangeInitiator {
             return sketchable.contains(topic);
         }
 
-        /** Returns null if the topic is not open, or the connection has closed. */
+        /** Returns null if the topic is not open. */
         private @Nullable Comparison comparison(String name) {
             OpenTopic topic = topics.findForPeer(peer, name);
-            return topic == null || sync == null ? null : new Comparison(topic, sync, dueTopics.contains(name));
+            return topic == null ? null : new Comparison(topic, sync, dueTopics.contains(name));
         }
 
         /**
@@ -201,11 +190,11 @@ public final class ExchangeInitiator {
             if (topic == null) {
                 return List.of();
             }
-            List<Run> duplicates = runs.apply(topic, found.delta(), Coverage.MAY_HAVE_GAPS, 0, peer, sync != null);
+            List<Run> duplicates = runs.applyRequested(topic, found.delta(), Coverage.MAY_HAVE_GAPS, sync.peer());
             for (DigestRequest request : requests) {
                 if (request instanceof DigestRequest.Writes writes
                         && writes.topic().equals(found.topic())) {
-                    repairs.onWritesReceived(Objects.requireNonNull(sync), topic, writes, found);
+                    repairs.onWritesReceived(sync, topic, writes, found);
                     return List.of();
                 }
             }
@@ -220,20 +209,15 @@ public final class ExchangeInitiator {
             if (topic == null) {
                 return List.of();
             }
-            if (sync != null) {
-                sources.onAnswer(sync, topic.name(), response.delta());
-                if (sources.endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
-                    return List.of();
-                }
+            sources.onAnswer(sync, topic.name(), response.delta());
+            if (sources.endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
+                return List.of();
             }
-            runs.apply(topic, response.delta(), Coverage.FETCHED, 0, peer, sync != null);
-            if (sync != null) {
-
-                pushScheduler.sendLacking(sync.link(), topic, response.wants());
-                repairs.checkPending(sync, topic);
-                if (response.more()) {
-                    sync.streams().fetchState(topic, topic.replica().knownDigest());
-                }
+            runs.applyRequested(topic, response.delta(), Coverage.FETCHED, sync.peer());
+            pushScheduler.sendLacking(sync.link(), topic, response.wants());
+            repairs.checkPending(sync, topic);
+            if (response.more()) {
+                sync.streams().fetchState(topic, topic.replica().knownDigest());
             }
             return List.of();
         }
@@ -242,7 +226,7 @@ public final class ExchangeInitiator {
         @Override
         public List<DigestRequest> diverged(DigestResponse.Diverged diverged) {
             OpenTopic topic = topics.findForPeer(peer, diverged.topic());
-            if (topic != null && sync != null) {
+            if (topic != null) {
                 repairs.onDigest(sync, topic, topic.replica().digest(), diverged.state());
                 if (diverged.state() == 0) {
                     rounds.onPeerFull(topic);
@@ -264,7 +248,7 @@ public final class ExchangeInitiator {
         /** The peer does not remember this node's digest, so the next round sends all of it. */
         @Override
         public List<DigestRequest> forgot(DigestResponse.Forgot forgot) {
-            if (sync != null && topics.findForPeer(peer, forgot.topic()) != null) {
+            if (topics.findForPeer(peer, forgot.topic()) != null) {
                 sync.digests().sent(forgot.topic()).clear();
             }
             return List.of();
@@ -468,14 +452,12 @@ public final class ExchangeInitiator {
     }
 
     /** Applies a piece of a state stream. An empty piece that is not the last one aborts the stream. */
-    void onState(NodeId peer, @Nullable PeerSync sync, Message.State piece) {
-        OpenTopic topic = topics.findForPeer(peer, piece.topic());
+    void onState(PeerSync sync, Message.State piece) {
+        OpenTopic topic = topics.findForPeer(sync.peer(), piece.topic());
         if (topic != null) {
-            applyPiece(peer, sync, topic, piece);
+            applyPiece(sync, topic, piece);
         }
-        if (sync == null) {
-            return;
-        }
+
         boolean isEmpty = piece.delta().isEmpty() && piece.beyondGaps().isEmpty();
         if (piece.last()) {
             sync.streams().endState(piece.topic());
@@ -484,16 +466,14 @@ public final class ExchangeInitiator {
         }
     }
 
-    private void applyPiece(NodeId peer, @Nullable PeerSync sync, OpenTopic topic, Message.State piece) {
-        StateDifference difference = sync == null ? null : sync.streams().difference(piece.topic());
+    private void applyPiece(PeerSync sync, OpenTopic topic, Message.State piece) {
+        StateDifference difference = sync.streams().difference(piece.topic());
         if (difference != null) {
             difference.add(piece.delta(), piece.beyondGaps());
         }
-        List<Run> duplicates = runs.apply(topic, piece.delta(), Coverage.FETCHED, 0, peer, sync != null);
-        runs.apply(topic, piece.beyondGaps(), Coverage.MAY_HAVE_GAPS, 0, peer, sync != null);
-        if (sync == null) {
-            return;
-        }
+        List<Run> duplicates = runs.applyRequested(topic, piece.delta(), Coverage.FETCHED, sync.peer());
+        runs.applyRequested(topic, piece.beyondGaps(), Coverage.MAY_HAVE_GAPS, sync.peer());
+
         sources.onPiece(sync, piece);
         boolean isRepeated = !duplicates.isEmpty()
                 && duplicates.size() == piece.delta().runs().size();

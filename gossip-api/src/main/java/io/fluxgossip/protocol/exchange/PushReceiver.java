@@ -4,7 +4,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
-import io.fluxgossip.protocol.exchange.RunApplier.Coverage;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -56,7 +55,7 @@ public final class PushReceiver {
         if (sync != null && sources.onPush(sync, topic, push.delta())) {
             pushScheduler.onSecondSource(peer, topic);
         }
-        List<Run> duplicates = runs.apply(topic, push.delta(), Coverage.PUSHED, push.hops(), peer, sync != null);
+        List<Run> duplicates = runs.applyPush(topic, push, peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
         for (Run run : push.delta().runs()) {
             topic.missingUpdates().onPush(run.origin(), hasHopCount);

@@ -11,11 +11,15 @@ import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes each message of a peer, except for requests, to the part of the core that processes it. Afterwards the peer's
  * {@link PeerSync} sends its next request, since the message may have ended an exchange or shown a gap.
+ *
+ * <p>A notice is processed even if its connection has closed meanwhile. An answer or a piece is dropped then, since the
+ * request that it belongs to has ended with the connection, and the next one compares all topics again.
  */
 public final class Receiver {
 
@@ -51,6 +55,9 @@ public final class Receiver {
         PeerLink link = links.up(peer);
         PeerSync sync = link == null ? null : PeerSync.of(link);
         membership.onMessageFrom(peer);
+        if (sync == null && !(message instanceof Message.Notice)) {
+            return;
+        }
         List<DigestRequest> followUps = message.read(new Dispatch(peer, sync));
         if (sync != null) {
             links.markUsed(sync.link());
@@ -70,6 +77,10 @@ public final class Receiver {
         Dispatch(NodeId peer, @Nullable PeerSync sync) {
             this.peer = peer;
             this.sync = sync;
+        }
+
+        private PeerSync requester() {
+            return Objects.requireNonNull(sync, "answers of a closed connection are dropped");
         }
 
         @Override
@@ -122,32 +133,31 @@ public final class Receiver {
 
         @Override
         public List<DigestRequest> answer(Message.Answer answer) {
-            if (sync != null) {
-                receipts.onAnswerReceived(peer, sync.sentMillis(), sync.requests(), answer);
-            }
-            return initiator.onAnswer(peer, sync, answer);
+            receipts.onAnswerReceived(
+                    peer, requester().sentMillis(), requester().requests(), answer);
+            return initiator.onAnswer(requester(), answer);
         }
 
         @Override
         public List<DigestRequest> state(Message.State state) {
-            initiator.onState(peer, sync, state);
+            initiator.onState(requester(), state);
             return List.of();
         }
 
         @Override
         public List<DigestRequest> symbols(Message.Symbols symbols) {
-            OpenTopic topic = sync == null ? null : topics.findForPeer(peer, symbols.topic());
-            if (sync != null && topic != null) {
-                initiator.onSymbols(sync, topic, symbols);
+            OpenTopic topic = topics.findForPeer(peer, symbols.topic());
+            if (topic != null) {
+                initiator.onSymbols(requester(), topic, symbols);
             }
             return List.of();
         }
 
         @Override
         public List<DigestRequest> stateSymbols(Message.StateSymbols symbols) {
-            OpenTopic topic = sync == null ? null : topics.findForPeer(peer, symbols.topic());
-            if (sync != null && topic != null) {
-                repairs.onSymbols(sync, topic, symbols);
+            OpenTopic topic = topics.findForPeer(peer, symbols.topic());
+            if (topic != null) {
+                repairs.onSymbols(requester(), topic, symbols);
             }
             return List.of();
         }

@@ -73,14 +73,27 @@ public final class RunApplier {
         return modeUpdates.drain();
     }
 
+    /** Applies the entries of an answer or a stream, and returns the segments that contained nothing new. */
+    List<Run> applyRequested(OpenTopic topic, Delta delta, Coverage coverage, NodeId peer) {
+        return apply(topic, delta, coverage, 0, peer, /* isConnected= */ true);
+    }
+
+    /**
+     * Applies the entries of a push, and returns the segments that contained nothing new.
+     *
+     * @param isConnected whether the connection to the peer is still open
+     */
+    List<Run> applyPush(OpenTopic topic, Message.Push push, NodeId peer, boolean isConnected) {
+        return apply(topic, push.delta(), Coverage.PUSHED, push.hops(), peer, isConnected);
+    }
+
     /**
      * Applies a delta, unless the peer has no right to write the topic.
      *
      * @param hops the number of connections that a push has travelled; 0 if that is unknown
-     * @param isConnected whether the connection to the peer is still open
-     * @return the segments that contained nothing new
      */
-    List<Run> apply(OpenTopic topic, Delta delta, Coverage coverage, int hops, NodeId peer, boolean isConnected) {
+    private List<Run> apply(
+            OpenTopic topic, Delta delta, Coverage coverage, int hops, NodeId peer, boolean isConnected) {
         if (!topic.mayWrite(peer) && !delta.isEmpty()) {
             context.deny(peer, "write to topic '" + topic.name() + "'");
             return delta.runs();

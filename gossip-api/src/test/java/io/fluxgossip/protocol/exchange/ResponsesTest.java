@@ -128,16 +128,16 @@ class ResponsesTest {
         assertThat(cores.valueAtB("l")).isEqualTo("l");
     }
 
-    /** The entries are still valid, but there is no connection for follow-up messages. */
+    /** A node never passes such an answer to the core. The next connection compares all topics again. */
     @Test
-    void answerAfterDisconnectIsAppliedWithoutFollowUp() {
+    void answerAfterDisconnectIsDropped() {
         receive();
         cores.coreB.linkDown(TwoCores.NOW, cores.a);
         List<Effect> next = receive(
                 new DigestResponse.Lacking(TwoCores.TOPIC, delta(Y, 0, 6, "l"), true, Digest.of(X, 0)),
                 new DigestResponse.Diverged(TwoCores.TOPIC, 7),
                 new DigestResponse.Forgot(TwoCores.TOPIC));
-        assertThat(cores.valueAtB("l")).isEqualTo("l");
+        assertThat(cores.valueAtB("l")).isNull();
         assertThat(next)
                 .noneMatch(Effect.Ask.class::isInstance)
                 .noneMatch(Effect.Stream.class::isInstance)
