@@ -330,8 +330,7 @@ public final class PushScheduler {
 
     /** Returns whether a peer is offered bulk. An observer pushes it, since it may end before it serves a request. */
     public boolean mayOffer(NodeId peer, OpenTopic topic) {
-        return topic.mayPull()
-                && context.config().pulls()
+        return topic.switches().fetchesOffers()
                 && !context.isObserver()
                 && nodes.capabilitiesOf(peer).offers();
     }

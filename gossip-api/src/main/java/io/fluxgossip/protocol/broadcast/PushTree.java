@@ -151,7 +151,7 @@ final class PushTree extends Strategy {
     private boolean exceedsOnePush(NodeId origin, long timestamp) {
         int pushBytes = context.config().deltaBytes();
         Entry entry = topic.config().limits().maxEntryBytes() > pushBytes
-                        && context.config().pulls()
+                        && topic.switches().requestsMissing()
                 ? topic.replica().find(new Version(timestamp, origin))
                 : null;
         return entry != null && entry.payloadBytes() > pushBytes;
@@ -306,7 +306,7 @@ final class PushTree extends Strategy {
         held.watermarks().forEach((origin, watermark) -> {
             Route route = routes.get(origin);
             if (watermark > topic.replica().knownUpTo(origin)) {
-                if (context.config().pulls()) {
+                if (topic.switches().requestsMissing()) {
                     topic.missingUpdates().await(origin, watermark, from.peer(), hops);
                 }
             } else if (route != null && hops > 0 && watermark == topic.replica().watermark(origin)) {

@@ -48,7 +48,7 @@ final class DigestForms {
      * filter and exchanges that only push or only pull do not.
      */
     static DigestRequest initialRequest(OpenTopic topic, Supplier<DigestMemory> memory, CoreContext context) {
-        boolean openingFindsBoth = topic.mayPull() && topic.mayPush() && of(topic) != Reconciliation.bloom();
+        boolean openingFindsBoth = topic.switches().isTwoWay() && of(topic) != Reconciliation.bloom();
         return openingFindsBoth ? opening(topic, memory, context) : topic.compareRequestForDigest();
     }
 
@@ -67,7 +67,8 @@ final class DigestForms {
     }
 
     private static boolean canFilter(OpenTopic topic) {
-        return topic.mayPull() && VersionFilter.fitsMaxBytes(topic.replica().entryCount());
+        return topic.switches().mayPull()
+                && VersionFilter.fitsMaxBytes(topic.replica().entryCount());
     }
 
     private static DigestRequest filter(OpenTopic topic, long salt) {

@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.context.SparseSet;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that must be compared with one peer without waiting for a regular round: the connection or the topic is
@@ -69,15 +70,15 @@ final class DueTopics {
         requested.clear();
     }
 
-    /**
-     * Records that the peer is expected to fetch a topic. Returns false if it has made no progress since the last time.
-     */
-    boolean leaveToPeer(String topic, Digest watermarks) {
-        return !watermarks.equals(leftToPeer.put(topic, watermarks));
+    /** Records that the peer, which has these watermarks, is expected to fetch a topic. */
+    void leaveToPeer(String topic, Digest watermarks) {
+        leftToPeer.put(topic, watermarks);
     }
 
-    boolean isLeftToPeer(String topic) {
-        return leftToPeer.containsKey(topic);
+    /** Returns the peer's watermarks when it was last expected to fetch a topic; null if it is not fetching it. */
+    @Nullable
+    Digest leftToPeer(String topic) {
+        return leftToPeer.get(topic);
     }
 
     /** Records that the peer has caught up, or is pushed the rest. */

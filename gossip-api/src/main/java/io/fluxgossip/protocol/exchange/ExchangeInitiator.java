@@ -35,14 +35,11 @@ import org.jspecify.annotations.Nullable;
  * The side of an exchange that has sent the request. It processes the peer's answer, and the streams that follow it.
  *
  * <p>An answer has a response for each topic that differs. A response contains entries, which are applied, or the
- * peer's digest in some form: complete, with hashed origins, or as the beginning of a sketch. A digest is compared with
- * that of this node; the entries that the peer lacks are pushed, and those that this node lacks are requested. Methods
- * that return a list of requests return these <i>follow-up requests</i>, which {@link PeerSync} sends next.
+ * peer's digest in some form: complete, with hashed origins, or as the beginning of a sketch. For a digest,
+ * {@link Comparison} plans what is pushed, requested or streamed, and this class carries that out. Methods that return
+ * a list of requests return these <i>follow-up requests</i>, which {@link PeerSync} sends next.
  */
 public final class ExchangeInitiator {
-
-    /** A new peer that lacks more entries than this fetches them from one node, instead of getting pushes from all. */
-    private static final int MAX_ENTRIES_PUSHED_TO_NEW_PEER = 256;
 
     /** Number of pieces in a row without a new entry, after which a stream is continued without their origins. */
     private static final int MAX_REPEATED_PIECES = 2;
@@ -137,31 +134,29 @@ public final class ExchangeInitiator {
         /** The peer has sent its complete digest. */
         @Override
         public List<DigestRequest> differs(DigestResponse.Differs differs) {
-            Comparison comparison = comparison(differs.topic());
-            return comparison == null
+            TopicExchange exchange = exchangeOf(differs.topic());
+            return exchange == null
                     ? List.of()
-                    : comparison.compare(PeerDigest.of(differs.topic(), differs.digest()), differs.state());
+                    : exchange.compare(PeerDigest.of(differs.topic(), differs.digest()), differs.state());
         }
 
         /** The peer has sent its complete digest, with hashes in place of origins. */
         @Override
         public List<DigestRequest> listed(DigestResponse.Listed listed) {
-            Comparison comparison = comparison(listed.topic());
-            if (comparison == null) {
+            TopicExchange exchange = exchangeOf(listed.topic());
+            if (exchange == null) {
                 return List.of();
             }
-            HashedOrigins origins = new HashedOrigins(listed.key(), comparison.topic.replica());
-            PeerDigest digest = new HashedDigest(comparison.topic.name(), listed.key(), origins, listed.held());
-            return comparison.compare(digest, listed.state());
+            HashedOrigins origins = new HashedOrigins(listed.key(), exchange.topic.replica());
+            PeerDigest digest = new HashedDigest(exchange.topic.name(), listed.key(), origins, listed.held());
+            return exchange.compare(digest, listed.state());
         }
 
         /** The peer has sent the first symbols of a sketch of its digest. */
         @Override
         public List<DigestRequest> sketched(DigestResponse.Sketched sketched) {
-            Comparison comparison = comparison(sketched.topic());
-            return comparison != null && isSketchAllowed(sketched.topic())
-                    ? comparison.beginSketch(sketched)
-                    : List.of();
+            TopicExchange exchange = exchangeOf(sketched.topic());
+            return exchange != null && isSketchAllowed(sketched.topic()) ? exchange.beginSketch(sketched) : List.of();
         }
 
         private boolean isSketchAllowed(String topic) {
@@ -175,9 +170,9 @@ public final class ExchangeInitiator {
         }
 
         /** Returns null if the topic is not open. */
-        private @Nullable Comparison comparison(String name) {
+        private @Nullable TopicExchange exchangeOf(String name) {
             OpenTopic topic = topics.findForPeer(peer, name);
-            return topic == null ? null : new Comparison(topic, sync, dueTopics.contains(name));
+            return topic == null ? null : new TopicExchange(topic, sync, dueTopics.contains(name));
         }
 
         /**
@@ -257,36 +252,31 @@ public final class ExchangeInitiator {
 
     // Digests
 
-    /** Compares the peer's digest of one topic with that of this node. */
-    private final class Comparison {
-
+    /** The exchange about one topic, from the peer's digest to the follow-up request. */
+    private final class TopicExchange {
         private final OpenTopic topic;
         private final PeerSync sync;
+        private final Comparison comparison;
 
-        /**
-         * Whether the topic was due. All differences are then transferred in both directions, whatever its settings.
-         */
-        private final boolean isInitialSync;
-
-        Comparison(OpenTopic topic, PeerSync sync, boolean isInitialSync) {
+        /** @param isInitialSync whether the topic is compared because it was due, and not in a regular round */
+        TopicExchange(OpenTopic topic, PeerSync sync, boolean isInitialSync) {
             this.topic = topic;
             this.sync = sync;
-            this.isInitialSync = isInitialSync;
-        }
-
-        private boolean mayPull() {
-            return (isInitialSync || topic.mayPull())
-                    && topic.mayWrite(sync.peer())
-                    && !membership.isObserver(sync.peer());
-        }
-
-        private boolean mayPush() {
-            return isInitialSync || topic.mayPush();
+            NodeId peer = sync.peer();
+            this.comparison = new Comparison(
+                    topic.replica(),
+                    topic.switches(),
+                    isInitialSync,
+                    new Comparison.Self(membership.isLeaving(), context.isObserver()),
+                    new Comparison.Peer(
+                            topic.mayWrite(peer) && !membership.isObserver(peer),
+                            pushScheduler.mayOffer(peer, topic),
+                            sync.leftToFetch(topic.name())));
         }
 
         /** Returns whether recent writes are skipped, because their pushes are probably still on their way. */
         private boolean skipsRecentWrites() {
-            return topic.mode().pushes() && !isInitialSync;
+            return topic.mode().pushes() && !comparison.isInitialSync();
         }
 
         /**
@@ -296,9 +286,24 @@ public final class ExchangeInitiator {
          *     the peer has refused entries
          */
         List<DigestRequest> compare(PeerDigest digest, int stateSum) {
+            reportDigest(digest, stateSum);
+            Comparison.Plan plan = comparison.plan(digest, /* isPeerFull= */ stateSum == 0);
+            if (plan instanceof Comparison.Transfer transfer) {
+                push(transfer);
+                return request(transfer, digest);
+            }
+            if (plan instanceof Comparison.SendOwnDigest) {
+                return List.of(DigestForms.wholeDigest(topic));
+            }
+            sync.streams().fetchState(topic, Digest.EMPTY);
+            return List.of();
+        }
+
+        /** Passes the digest to the other parts that learn from it. */
+        private void reportDigest(PeerDigest digest, int stateSum) {
             Digest theirs = digest.identifiedPart();
             topic.onDigestOf(sync.peer(), theirs);
-            if (stateSum == 0 && digest.size() > 0 && mayPull()) {
+            if (stateSum == 0 && digest.size() > 0 && comparison.mayPull()) {
                 rounds.onPeerFull(topic);
             }
             boolean areAllOriginsNamed = digest.size() == theirs.watermarks().size();
@@ -308,20 +313,6 @@ public final class ExchangeInitiator {
             if (areAllOriginsNamed && context.isObserver() && (stateSum != 0 || theirs.isEmpty())) {
                 follow(theirs);
             }
-            if (mayPull() && !membership.isLeaving() && isLargeAndUnknown(digest, theirs)) {
-                // A request would have to name each origin. What the peer lacks is pushed when the stream has ended.
-                sync.streams().fetchState(topic, Digest.EMPTY);
-                return List.of();
-            }
-            Digest ahead = topic.replica().originsAhead(theirs);
-            if (stateSum == 0 && mayPull() && mayPush() && !ahead.isEmpty()) {
-                // The peer's digest stops at the entries that it has refused. Its answer names what it really needs.
-                return List.of(DigestForms.wholeDigest(topic));
-            }
-            if (mayPush() && !letsPeerFetch(digest, ahead)) {
-                pushScheduler.sendLacking(sync.link(), topic, ahead, skipsRecentWrites());
-            }
-            return requestMissing(digest, theirs);
         }
 
         private void follow(Digest theirs) {
@@ -332,47 +323,32 @@ public final class ExchangeInitiator {
                     .forEach(member -> PeerSync.of(links.to(member)).waiting().wantDigest(topic.name()));
         }
 
-        private boolean isLargeAndUnknown(PeerDigest digest, Digest theirs) {
-            return digest.size() > SketchOffers.MAX_DIGEST_ORIGINS
-                    && theirs.watermarks().keySet().stream()
-                            .noneMatch(origin -> topic.replica().knownUpTo(origin) > 0);
-        }
-
-        /**
-         * Returns whether this node leaves it to the peer to fetch many missing entries. A new or reconnected peer does
-         * that from one node at a time, and would get them twice if this node pushed them. That lasts while it makes
-         * progress.
-         */
-        private boolean letsPeerFetch(PeerDigest theirs, Digest ahead) {
-            boolean isFetching = isInitialSync
-                    || theirs.size() == 0
-                    || (topic.mayPull()
-                            && sync.isFetching(topic.name())
-                            && !pushScheduler.mayOffer(sync.peer(), topic));
-            boolean lacksMany =
-                    isFetching && topic.replica().deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER);
-            if (isFetching && !lacksMany) {
-                sync.waiting().dueTopics().takeBackFromPeer(topic.name());
+        private void push(Comparison.Transfer plan) {
+            switch (plan.push()) {
+                case NOTHING -> {}
+                case LACKING -> pushScheduler.sendLacking(sync.link(), topic, plan.ahead(), skipsRecentWrites());
+                case REST_OF_FETCH -> {
+                    sync.waiting().dueTopics().takeBackFromPeer(topic.name());
+                    pushScheduler.sendLacking(sync.link(), topic, plan.ahead(), skipsRecentWrites());
+                }
+                case LEFT_TO_PEER -> sync.waiting().dueTopics().leaveToPeer(topic.name(), plan.ahead());
             }
-            return lacksMany
-                    && !membership.isLeaving()
-                    && !context.isObserver()
-                    && sync.waiting().dueTopics().leaveToPeer(topic.name(), ahead);
         }
 
-        private List<DigestRequest> requestMissing(PeerDigest digest, Digest theirs) {
+        private List<DigestRequest> request(Comparison.Transfer plan, PeerDigest digest) {
             boolean skipsRecent = skipsRecentWrites();
-            Digest behind = topic.replica().originsBehind(theirs);
-            if (mayPull() && sources.tryTrial(topic, behind, sync)) {
+            Digest theirs = digest.identifiedPart();
+            Digest behind = plan.behind();
+            if (plan.mayRequest() && sources.tryTrial(topic, behind, sync)) {
                 return List.of(new DigestRequest.Fragment(topic.name(), behind));
             }
             if (skipsRecent) {
                 behind = topic.missingUpdates().awaitRecent(behind, theirs, sync.peer());
             }
-            if (!mayPull()) {
+            if (!plan.mayRequest()) {
                 return List.of();
             }
-            if (context.config().pulls() && sources.isAvailableTo(topic.name(), sync)) {
+            if (topic.switches().requestsMissing() && sources.isAvailableTo(topic.name(), sync)) {
                 behind = postponeArriving(behind, theirs);
             }
             LongPredicate wantsUnknownOrigin =
@@ -402,7 +378,7 @@ public final class ExchangeInitiator {
         List<DigestRequest> beginSketch(DigestResponse.Sketched sketched) {
             boolean isReplicaEmpty = topic.replica().fingerprint().equals(Fingerprint.EMPTY);
             if (isReplicaEmpty) {
-                if (mayPull()) {
+                if (comparison.mayPull()) {
                     sync.streams().fetchState(topic, Digest.EMPTY);
                 }
                 return List.of();
@@ -412,7 +388,7 @@ public final class ExchangeInitiator {
                 return requestWholeDigest(new DigestRequest.Listing(topic.name(), sketched.key()));
             }
             IncomingDigestSketch sketch =
-                    new IncomingDigestSketch(isInitialSync, sketched, topic.replica(), maxSymbols);
+                    new IncomingDigestSketch(comparison.isInitialSync(), sketched, topic.replica(), maxSymbols);
             sketch.add(0, sketched.symbols());
             if (sketch.isDecoded() || sketch.isHopeless()) {
                 return finishSketch(sketch);
@@ -429,7 +405,7 @@ public final class ExchangeInitiator {
         }
 
         private List<DigestRequest> requestWholeDigest(DigestRequest.Listing listing) {
-            if (isInitialSync) {
+            if (comparison.isInitialSync()) {
                 sync.waiting().dueTopics().continueInNextExchange(topic.name());
             }
             return List.of(listing);
@@ -447,7 +423,8 @@ public final class ExchangeInitiator {
         boolean expectsMore = sketch.add(symbols.from(), symbols.symbols()) && !symbols.last();
         if (!expectsMore || sketch.isDecoded() || sketch.isHopeless()) {
             sync.streams()
-                    .endSketch(topic.name(), new Comparison(topic, sync, sketch.isInitialSync()).finishSketch(sketch));
+                    .endSketch(
+                            topic.name(), new TopicExchange(topic, sync, sketch.isInitialSync()).finishSketch(sketch));
         }
     }
 
@@ -495,7 +472,7 @@ public final class ExchangeInitiator {
      * digest covers, but that it did not send, are only offered: the peer may have deleted them.
      */
     private void sendWhatPeerLacks(PeerSync sync, OpenTopic topic, StateDifference difference) {
-        if (topic.mayPush() && !DigestForms.sendsWholeState(topic)) {
+        if (topic.switches().mayPush() && !DigestForms.sendsWholeState(topic)) {
             Digest ahead = topic.replica().originsAhead(difference.peerDigest());
             pushScheduler.sendLacking(sync.link(), topic, ahead, topic.mode().pushes());
         }

@@ -297,7 +297,9 @@ public final class ExchangeResponder {
             if (areDigestsEqual && replica.fingerprint().state() != full.state()) {
                 return diverged();
             }
-            return entriesBeyond(topic.mayPull() ? ahead : Digest.EMPTY, topic.mayPush() ? behind : Digest.EMPTY);
+            return entriesBeyond(
+                    topic.switches().mayPull() ? ahead : Digest.EMPTY,
+                    topic.switches().mayPush() ? behind : Digest.EMPTY);
         }
 
         /** The peer requests the entries of certain origins. */

@@ -98,7 +98,8 @@ final class HolderVisits {
             return true;
         }
         return !topic.arePushesEnough()
-                && (!topic.mayPush() || !topic.holders().partners().stream().allMatch(visits::isEqual));
+                && (!topic.switches().mayPush()
+                        || !topic.holders().partners().stream().allMatch(visits::isEqual));
     }
 
     /** Returns the index of the next partner that may differ, or else of the next one. */

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.exchange;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -432,9 +433,10 @@ public final class PeerSync implements Conversation {
         return repairs().waiting;
     }
 
-    /** Whether the peer is believed to download many entries of a topic, from this node or another. */
-    boolean isFetching(String topic) {
-        return repairs != null && waiting().dueTopics().isLeftToPeer(topic);
+    /** See {@link DueTopics#leftToPeer}. */
+    @Nullable
+    Digest leftToFetch(String topic) {
+        return repairs == null ? null : waiting().dueTopics().leftToPeer(topic);
     }
 
     IncomingStreams streams() {

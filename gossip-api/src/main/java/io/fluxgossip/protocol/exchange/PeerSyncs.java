@@ -88,7 +88,7 @@ public final class PeerSyncs implements PullRequests {
     @Override
     public void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo) {
         boolean isSource = membership.roleOf(peer).sends(peer, origin);
-        if (context.config().pulls() && isConnectedOrMember(peer) && isSource) {
+        if (topic.switches().requestsMissing() && isConnectedOrMember(peer) && isSource) {
             if (sources.checkPushed(topic, origin, peer)) {
                 topic.missingUpdates().await(origin, upTo, peer, 0);
             } else {
@@ -168,7 +168,7 @@ public final class PeerSyncs implements PullRequests {
     }
 
     private boolean mayFetch(NodeId peer, OpenTopic topic, Version version) {
-        return context.config().pulls()
+        return topic.switches().requestsMissing()
                 && topic.mayWrite(peer)
                 && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
     }

@@ -245,7 +245,7 @@ public final class Rounds {
         }
         if (DigestForms.sendsWholeState(topic) && !context.isObserver()) {
             transferWholeState(sync, topic);
-            if (topic.mayPull()) {
+            if (topic.switches().mayPull()) {
                 return; // the stream replaces the request
             }
         }
@@ -260,10 +260,10 @@ public final class Rounds {
     }
 
     private void transferWholeState(PeerSync sync, OpenTopic topic) {
-        if (topic.mayPull() && !sync.streams().hasStateStream(topic.name())) {
+        if (topic.switches().mayPull() && !sync.streams().hasStateStream(topic.name())) {
             sync.streams().streamState(topic, Digest.EMPTY);
         }
-        if (topic.mayPush()) {
+        if (topic.switches().mayPush()) {
             topic.replica().histories().keySet().forEach(origin -> pushTargets.resend(sync.peer(), topic, origin, 0));
         }
     }

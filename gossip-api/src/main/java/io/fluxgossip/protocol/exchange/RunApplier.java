@@ -157,7 +157,7 @@ public final class RunApplier {
                         run.entries().isEmpty()
                                 ? run.upTo()
                                 : run.entries().get(0).timestamp());
-        if (!context.config().pulls() || !(isOld || pulls.sources().isAnyConnectionBusy())) {
+        if (!topic.switches().requestsMissing() || !(isOld || pulls.sources().isAnyConnectionBusy())) {
             return false;
         }
         return outcome.watermarkBefore() == 0

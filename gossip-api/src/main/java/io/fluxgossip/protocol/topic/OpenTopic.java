@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Hashing;
@@ -57,6 +56,7 @@ public final class OpenTopic {
     private final Set<NodeId> publishers = new SparseSet<>();
 
     private final TopicConfig config;
+    private final ExchangeSwitches switches;
     private final Replica replica;
     private final long nameHash;
 
@@ -89,6 +89,7 @@ public final class OpenTopic {
     public OpenTopic(CoreContext context, Peers peers, RttEstimator answerTimes, TopicConfig config, Replica replica) {
         this.context = context;
         this.config = config;
+        this.switches = ExchangeSwitches.of(config, context.config());
         this.replica = replica;
         this.nameHash = Hashing.hash(config.name());
         this.adaptiveWindow = new AdaptiveWindow(context, config.name());
@@ -389,14 +390,8 @@ public final class OpenTopic {
         return mode.interval().toMillis();
     }
 
-    /** Whether the configuration lets the node that starts an exchange fetch what it lacks. */
-    public boolean mayPull() {
-        return config.exchanges() != Exchanges.PUSH;
-    }
-
-    /** Whether the configuration lets the node that starts an exchange send what its peer lacks. */
-    public boolean mayPush() {
-        return config.exchanges() != Exchanges.PULL;
+    public ExchangeSwitches switches() {
+        return switches;
     }
 
     /** Sets the number of members that pushes do not reach, and returns whether it has changed. */

@@ -71,13 +71,15 @@ class DueTopicsTest {
     }
 
     @Test
-    void fetchIsLeftToThePeerOnlyOncePerTopic() {
+    void fetchIsLeftToThePeerWithItsLatestWatermarksUntilItIsTakenBack() {
         DueTopics topics = new DueTopics();
-        assertThat(topics.leaveToPeer("a", Digest.EMPTY)).isTrue();
-        assertThat(topics.leaveToPeer("a", Digest.EMPTY)).isFalse();
-        assertThat(topics.leaveToPeer("b", Digest.EMPTY)).isTrue();
-        assertThat(topics.leaveToPeer("a", Digest.of(new NodeId("n", 1), 5)))
-                .as("after progress")
-                .isTrue();
+        Digest later = Digest.of(new NodeId("n", 1), 5);
+        topics.leaveToPeer("a", Digest.EMPTY);
+        topics.leaveToPeer("b", Digest.EMPTY);
+        topics.leaveToPeer("a", later);
+        topics.takeBackFromPeer("b");
+
+        assertThat(topics.leftToPeer("a")).isEqualTo(later);
+        assertThat(topics.leftToPeer("b")).isNull();
     }
 }
