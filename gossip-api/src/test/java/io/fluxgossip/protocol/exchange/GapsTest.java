@@ -182,7 +182,7 @@ class GapsTest {
         for (int check = 1; check <= 3; check++) {
             ask(silent);
             silent.onAnswered();
-            silent.checkAndCopyTo(silent);
+            silent.check();
         }
         silent.add("t", B, 9);
         ask(silent);
