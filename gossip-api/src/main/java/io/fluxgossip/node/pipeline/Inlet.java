@@ -88,9 +88,6 @@ public final class Inlet {
     /** Tests whether the journal of the topic has yet to be read. */
     private volatile BooleanSupplier isOnDisk = () -> false;
 
-    /** Belongs to the loop. */
-    private boolean isOpenInCore;
-
     /** Why calls fail on a strict node; null if they do not. Belongs to the loop. */
     private @Nullable String heldBackReason;
 
@@ -304,7 +301,7 @@ public final class Inlet {
         if (heldBackReason != null) {
             throw new NotReadyException(heldBackReason);
         }
-        if (!isOpenInCore) {
+        if (!sequence.hasBegun()) {
             throw isOnDisk.getAsBoolean()
                     ? new NotReadyException("topic '" + topic + "' cannot be read from the disk")
                     : new IllegalStateException("topic '" + topic + "' could not be opened; the log has the cause");
@@ -403,7 +400,7 @@ public final class Inlet {
 
     /** Called within the loop when the core has opened the topic. */
     public void onOpened() {
-        isOpenInCore = true;
+
         sequence.begin();
     }
 
