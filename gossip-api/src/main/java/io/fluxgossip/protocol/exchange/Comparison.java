@@ -1,7 +1,6 @@
 package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.protocol.sketch.PeerDigest;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.ExchangeSwitches;
 import org.jspecify.annotations.Nullable;
@@ -69,30 +68,35 @@ record Comparison(Replica replica, ExchangeSwitches switches, boolean isInitialS
         return isInitialSync || switches.mayPush();
     }
 
-    /** @param isPeerFull whether the peer has refused entries of the topic */
-    Plan plan(PeerDigest digest, boolean isPeerFull) {
-        Digest theirs = digest.identifiedPart();
-        if (mayPull() && !self.isLeaving && isLargeAndUnknown(digest, theirs)) {
+    /**
+     * Returns the plan for a digest of the peer.
+     *
+     * @param theirs its watermarks of the origins that this node can identify
+     * @param originCount the number of all its origins
+     * @param isPeerFull whether the peer has refused entries of the topic
+     */
+    Plan plan(Digest theirs, int originCount, boolean isPeerFull) {
+        if (mayPull() && !self.isLeaving && isLargeAndUnknown(theirs, originCount)) {
             return new StreamAll();
         }
         Digest ahead = replica.originsAhead(theirs);
         if (isPeerFull && mayPull() && mayPush() && !ahead.isEmpty()) {
             return new SendOwnDigest();
         }
-        return new Transfer(pushOf(digest, ahead), ahead, replica.originsBehind(theirs), mayPull());
+        return new Transfer(pushOf(originCount, ahead), ahead, replica.originsBehind(theirs), mayPull());
     }
 
-    private boolean isLargeAndUnknown(PeerDigest digest, Digest theirs) {
-        return digest.size() > SketchOffers.MAX_DIGEST_ORIGINS
+    private boolean isLargeAndUnknown(Digest theirs, int originCount) {
+        return originCount > SketchOffers.MAX_DIGEST_ORIGINS
                 && theirs.watermarks().keySet().stream().noneMatch(origin -> replica.knownUpTo(origin) > 0);
     }
 
-    private Push pushOf(PeerDigest digest, Digest ahead) {
+    private Push pushOf(int originCount, Digest ahead) {
         if (!mayPush()) {
             return Push.NOTHING;
         }
         boolean goesOnFetching = peer.leftToFetch != null && switches.mayPull() && !peer.fetchesOffers;
-        if (!isInitialSync && digest.size() > 0 && !goesOnFetching) {
+        if (!isInitialSync && originCount > 0 && !goesOnFetching) {
             return Push.LACKING;
         }
         if (!replica.deltaBuilder().hasEntriesAfter(ahead, MAX_ENTRIES_PUSHED_TO_NEW_PEER)) {

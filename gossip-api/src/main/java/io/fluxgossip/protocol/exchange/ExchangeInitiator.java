@@ -286,11 +286,12 @@ public final class ExchangeInitiator {
          *     the peer has refused entries
          */
         List<DigestRequest> compare(PeerDigest digest, int stateSum) {
-            reportDigest(digest, stateSum);
-            Comparison.Plan plan = comparison.plan(digest, /* isPeerFull= */ stateSum == 0);
+            Digest theirs = digest.identifiedPart();
+            reportDigest(digest, theirs, stateSum);
+            Comparison.Plan plan = comparison.plan(theirs, digest.size(), /* isPeerFull= */ stateSum == 0);
             if (plan instanceof Comparison.Transfer transfer) {
                 push(transfer);
-                return request(transfer, digest);
+                return request(transfer, digest, theirs);
             }
             if (plan instanceof Comparison.SendOwnDigest) {
                 return List.of(DigestForms.wholeDigest(topic));
@@ -300,8 +301,7 @@ public final class ExchangeInitiator {
         }
 
         /** Passes the digest to the other parts that learn from it. */
-        private void reportDigest(PeerDigest digest, int stateSum) {
-            Digest theirs = digest.identifiedPart();
+        private void reportDigest(PeerDigest digest, Digest theirs, int stateSum) {
             topic.onDigestOf(sync.peer(), theirs);
             if (stateSum == 0 && digest.size() > 0 && comparison.mayPull()) {
                 rounds.onPeerFull(topic);
@@ -335,9 +335,8 @@ public final class ExchangeInitiator {
             }
         }
 
-        private List<DigestRequest> request(Comparison.Transfer plan, PeerDigest digest) {
+        private List<DigestRequest> request(Comparison.Transfer plan, PeerDigest digest, Digest theirs) {
             boolean skipsRecent = skipsRecentWrites();
-            Digest theirs = digest.identifiedPart();
             Digest behind = plan.behind();
             if (plan.mayRequest() && sources.tryTrial(topic, behind, sync)) {
                 return List.of(new DigestRequest.Fragment(topic.name(), behind));

@@ -7,7 +7,6 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.PendingWrite;
-import io.fluxgossip.protocol.sketch.PeerDigest;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.ExchangeSwitches;
 import java.util.List;
@@ -70,7 +69,9 @@ class ComparisonTest {
                 new Comparison.Self(set.contains("leaving"), set.contains("observer")),
                 new Comparison.Peer(!set.contains("no-source"), !set.contains("no-offers"), leftToFetch(set)));
 
-        Comparison.Plan plan = comparison.plan(PeerDigest.of("t", digestOf(peer)), set.contains("full"));
+        Digest theirs = digestOf(peer);
+
+        Comparison.Plan plan = comparison.plan(theirs, theirs.watermarks().size(), set.contains("full"));
 
         assertThat(describe(plan)).isEqualTo(expected);
     }
