@@ -141,11 +141,9 @@ abstract class Strategy {
      */
     final List<NodeId> computeNeighbours(Topology topology, List<NodeId> vertices) {
         List<String> names = new NameList(vertices);
-        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK
-                && !CheckedTopology.silent(topology).connectsAll()) {
-            reportUnreached(new Reachability(
-                            CheckedTopology.silent(topology), context.self().name(), names)
-                    .unreached());
+        CheckedTopology silent = CheckedTopology.silent(topology);
+        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK && !silent.connectsAll()) {
+            reportUnreached(new Reachability(silent, context.self().name(), names).unreached());
         }
         return new CheckedTopology(topology, this::reportFailure)
                 .neighbours(context.self().name(), names).stream()
