@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.SilentConnection;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
-import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.transport.Transport;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -84,30 +83,10 @@ class CommonSeedTest {
     }
 
     /** The connection to a member that crashes at once. */
-    private record Lost(Hello peer) implements Transport.Connection {
-        @Override
-        public boolean isOutbound() {
-            return false;
+    private static final class Lost extends SilentConnection {
+        Lost(Hello peer) {
+            super(peer);
         }
-
-        @Override
-        public void send(Message.Notice notice) {}
-
-        @Override
-        public Mono<Message.Answer> exchange(Message.Exchange exchange) {
-            return Mono.never();
-        }
-
-        @Override
-        public Flux<Message.Piece> pieces(Message.Request request) {
-            return Flux.never();
-        }
-
-        @Override
-        public void close(String reason) {}
-
-        @Override
-        public void finish(String reason) {}
 
         @Override
         public Mono<Void> onClose() {

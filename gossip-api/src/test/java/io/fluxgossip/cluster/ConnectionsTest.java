@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.NodeSpecInternals;
 import io.fluxgossip.fixtures.NoNetwork;
+import io.fluxgossip.fixtures.SilentConnection;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.Engine;
 import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
-import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
@@ -133,9 +132,9 @@ class ConnectionsTest {
     }
 
     /** One end of a connection. Closing it queues a task that closes the other end. */
-    private static final class End implements Transport.Connection {
+    private static final class End extends SilentConnection {
         private final Side here;
-        private final NodeId there;
+
         private final boolean outbound;
         private final Sinks.Empty<Void> closed = Sinks.empty();
         private boolean isClosed;
@@ -143,8 +142,9 @@ class ConnectionsTest {
         private List<Runnable> pending = new ArrayList<>();
 
         End(Side here, NodeId there, boolean outbound) {
+            super(new Hello("test", Hello.PROTOCOL, MemberState.of(there, "", Map.of())));
             this.here = here;
-            this.there = there;
+
             this.outbound = outbound;
             this.other = this;
         }
@@ -162,11 +162,6 @@ class ConnectionsTest {
         private void closeLocally() {
             isClosed = true;
             closed.tryEmitEmpty();
-        }
-
-        @Override
-        public Hello peer() {
-            return new Hello("test", Hello.PROTOCOL, MemberState.of(there, "", Map.of()));
         }
 
         @Override
@@ -190,19 +185,6 @@ class ConnectionsTest {
         @Override
         public Mono<Void> onClose() {
             return closed.asMono();
-        }
-
-        @Override
-        public void send(Message.Notice notice) {}
-
-        @Override
-        public Mono<Message.Answer> exchange(Message.Exchange exchange) {
-            return Mono.never();
-        }
-
-        @Override
-        public Flux<Message.Piece> pieces(Message.Request request) {
-            return Flux.never();
         }
     }
 }
