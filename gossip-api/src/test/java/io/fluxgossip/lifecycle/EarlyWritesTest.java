@@ -130,6 +130,7 @@ class EarlyWritesTest {
         }
     }
 
+    /** The node never reaches its seed, so no check ends. */
     @Nested
     class WithoutMembers {
         private final VirtualTimeScheduler time = VirtualTimeScheduler.create();

@@ -63,6 +63,7 @@ class WriteOrderStormTest {
             TopicSpec.siblings("siblings", Codec.utf8(), Codec.utf8()).durable();
     private static final EventSpec<Integer> EVENTS = TopicSpec.events("events", Codec.json(Integer.class));
 
+    /** The reason for which the writes are queued. */
     enum Delay {
         /** An inline subscriber occupies the loop. */
         BUSY_LOOP,
@@ -70,6 +71,7 @@ class WriteOrderStormTest {
         PENDING_CHECK
     }
 
+    /** The call that follows the last write. */
     enum End {
         CLOSE,
         LEAVE,

@@ -381,7 +381,11 @@ public final class PeerSync implements Conversation {
         streams().onBroken(request);
     }
 
-    /** @param linkNumber the connection for which the timer was set; a timer of an earlier one is ignored */
+    /**
+     * Repeats requests that have not had their result.
+     *
+     * @param linkNumber the connection for which the timer was set; a timer of an earlier one is ignored
+     */
     public void onRetryTimer(long linkNumber) {
         if (linkNumber == link.number()) {
             waiting().onRetryTimer();

@@ -44,8 +44,10 @@ public final class MessageTrace {
 
     @SuppressWarnings("unchecked") // the caller names a class of that type
     public static void main(String[] args) throws ReflectiveOperationException {
-        MessageTrace trace = new MessageTrace((Function<Message, byte[]>)
-                Class.forName(args[0]).getConstructor().newInstance());
+        MessageTrace trace = new MessageTrace((Function<Message, byte[]>) Class.forName(args[0])
+                .asSubclass(Function.class)
+                .getConstructor()
+                .newInstance());
         if (args.length == 1) {
             runs().parallelStream().map(trace::summaryOf).forEachOrdered(System.out::println);
         } else {
