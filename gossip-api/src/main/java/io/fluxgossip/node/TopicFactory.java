@@ -77,7 +77,7 @@ final class TopicFactory {
      *
      * @param content the stored content, which supplies the replica; null if the journal has nothing of the topic
      * @param gate opens when the topic is ready
-     * @param mayBeHeldBack whether the node is strict and has never been ready
+     * @param mayBeHeldBack see {@link Inlet#mayBeHeldBack}
      * @param journalBarrier supplies the signal of the journal that the result of a write waits for; null if the topic
      *     is not durable
      * @param leave hands the entries over and closes the topic, after it has stopped accepting calls

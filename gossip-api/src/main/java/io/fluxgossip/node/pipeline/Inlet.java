@@ -413,7 +413,7 @@ public final class Inlet {
         return state != State.OPEN;
     }
 
-    /** Returns whether the topic was opened on a strict node that had never been ready. */
+    /** Returns whether the topic was opened on a strict node that had never been ready, or was still starting. */
     public boolean mayBeHeldBack() {
         return firstCheck != null;
     }

@@ -92,7 +92,10 @@ final class PeerRequests {
         sendNext();
     }
 
-    /** Sends a repair only if nothing else waits. For writes of which a gap usually brings most. */
+    /**
+     * Sends the next request, and a repair only if nothing else waits. The answer to a request for a gap usually
+     * contains most of the writes that the repair would ask for one by one.
+     */
     void sendNextWithRepairsLast() {
         sendNext();
         requestRepair();

@@ -160,7 +160,8 @@ final class Readiness implements Wait.Machine {
             inquiry = inquiries.get();
             askMillis = wait.now();
         }
-        // Peers count a member that has just crashed for some seconds, and this node will never meet it.
+        // For some seconds after a crash, peers still include the crashed member in their number of members. This node
+        // will never meet that member, so it stops waiting once it has discovered no further one for a while.
         if (inquiry.isAwaitingUnknownMembers() && wait.isDueElseWakeAt(discoveredMillis + DISCOVERY_MILLIS)) {
             inquiry.askKnownMembers();
         }
