@@ -694,6 +694,17 @@
     </profile>
 
     <!--
+      Selects the tests of the store. `.ci/run h2` runs them with other values of h2-mvstore.version, without compiling
+      again: a method whose result type differs is missing only for classes that were compiled against another version.
+    -->
+    <profile>
+      <id>h2</id>
+      <properties>
+        <surefire.includes>io/fluxgossip/mvstore/*Test.java</surefire.includes>
+      </properties>
+    </profile>
+
+    <!--
       `mvn clean test-compile -Plint` adds javac's warnings, Error Prone and NullAway, which take most of the compiler's time.
       They check only the files that are compiled, hence `clean`.
     -->

@@ -38,6 +38,9 @@ final class JournalFile implements AutoCloseable {
     /** Size of records from which they are committed, and from which commits are forced. */
     static final int COMMIT_BYTES = 500 << 10;
 
+    /** Number of commits for which MVStore keeps replaced pages. Its getter differs between the versions of H2. */
+    static final int VERSIONS_TO_KEEP = 5;
+
     /** Space that large batches leave on the disk, since deleting records takes a commit too. */
     private static final long RESERVE_BYTES = 256 << 10;
 
@@ -323,7 +326,7 @@ final class JournalFile implements AutoCloseable {
     /** MVStore releases space some commits after a removal, which a large batch or a full disk cannot wait for. */
     private void releaseSpace() {
         removedBytes = 0;
-        for (int i = 0; i < store.getVersionsToKeep() + 3; i++) {
+        for (int i = 0; i < VERSIONS_TO_KEEP + 3; i++) {
             store.setStoreVersion(store.getStoreVersion());
             commit();
             force();

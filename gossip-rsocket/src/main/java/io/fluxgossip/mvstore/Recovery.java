@@ -146,6 +146,7 @@ final class Recovery {
         MVStore store = openStore(path);
         try {
             checkEnd(version, store.getCurrentVersion(), /* wasClosed= */ true);
+            store.setVersionsToKeep(JournalFile.VERSIONS_TO_KEEP);
             owner.claim(store, path);
             Owner.map(store).remove(Verification.COPIED);
             store.sync();
