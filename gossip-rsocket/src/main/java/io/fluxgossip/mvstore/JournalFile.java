@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.h2.mvstore.FileStore;
 import org.h2.mvstore.MVMap;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: the last commit that was forced to the disk stays whole, whatever happens to later writes. So MVStore
  * may release the space of replaced pages only while all commits are forced. {@link Recovery} finds that commit or a
  * later one.
+ *
+ * <p>An {@link Error} during reading or writing becomes a {@link StorageException}. Reactor would not pass some errors
+ * to the subscriber, so the call would never end, and the node would not learn of the failure.
  */
 final class JournalFile implements AutoCloseable {
 
@@ -167,14 +171,23 @@ final class JournalFile implements AutoCloseable {
 
     /** Returns all records, topic by topic, the oldest first. */
     Iterable<Storage.Entry> records() {
-        reopenIfClosed();
-        return () -> new Records(Generation.allOf(store));
+        return read(() -> Generation.allOf(store));
     }
 
     /** Returns the records of one topic, the oldest first. */
     Iterable<Storage.Entry> records(String topic) {
-        reopenIfClosed();
-        return () -> new Records(Generation.allOf(store, topic));
+        return read(() -> Generation.allOf(store, topic));
+    }
+
+    private Iterable<Storage.Entry> read(Supplier<List<Generation>> generations) {
+        return () -> {
+            try {
+                reopenIfClosed();
+                return new Records(generations.get());
+            } catch (Error failure) {
+                throw notRead(failure);
+            }
+        };
     }
 
     /** Reads one record at a time by its number, so it needs little heap, and other topics may be written meanwhile. */
@@ -194,6 +207,14 @@ final class JournalFile implements AutoCloseable {
 
         @Override
         public Storage.Entry next() {
+            try {
+                return readNext();
+            } catch (Error failure) {
+                throw notRead(failure);
+            }
+        }
+
+        private Storage.Entry readNext() {
             Generation generation = generations.element();
             MVMap<Long, byte[]> records = generation.recordsIn(store);
             byte[] bytes = records.get(number);
@@ -226,7 +247,7 @@ final class JournalFile implements AutoCloseable {
                 write(next, bytes, forced);
                 return bytes.length;
             }
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             interrupted.add(next.topic());
             uncommitted.removeIf(record -> record.generation.topic().equals(next.topic()));
             throw notWritten(failure);
@@ -302,7 +323,7 @@ final class JournalFile implements AutoCloseable {
             if (store.getFileStore().size() > MAX_SIZE_RATIO * usedBytes() + FILE_SLACK_BYTES) {
                 shrink();
             }
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             throw notWritten(failure);
         }
     }
@@ -335,8 +356,15 @@ final class JournalFile implements AutoCloseable {
 
     // Failures
 
-    private StorageException notWritten(RuntimeException failure) {
+    private StorageException notRead(Error failure) {
+        return new StorageException("the journal " + path + " cannot be read: " + failure, failure);
+    }
+
+    private StorageException notWritten(Throwable failure) {
         store.closeImmediately();
+        if (failure instanceof Error) {
+            LOG.error("the journal {} cannot be written", path, failure);
+        }
         return new StorageException("the journal " + path + " cannot be written: " + failure.getMessage(), failure);
     }
 
@@ -414,7 +442,7 @@ final class JournalFile implements AutoCloseable {
                 replaceWithCopy();
             }
             store.close(isSparse ? CLOSE_COMPACTION_MILLIS : 0);
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             throw notWritten(failure);
         }
     }

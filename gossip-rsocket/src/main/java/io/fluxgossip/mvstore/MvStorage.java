@@ -2,6 +2,7 @@ package io.fluxgossip.mvstore;
 
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.StorageException;
 import io.fluxgossip.storage.Storage;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -122,7 +123,10 @@ public final class MvStorage implements Storage {
             } catch (Throwable failure) {
                 thread.shutdown();
                 reservation.left();
-                sink.error(failure);
+                sink.error(
+                        failure instanceof Error
+                                ? new StorageException("the journal " + path + " cannot be opened: " + failure, failure)
+                                : failure);
             }
         }
     }

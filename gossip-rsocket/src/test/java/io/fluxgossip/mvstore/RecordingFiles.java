@@ -24,6 +24,8 @@ public final class RecordingFiles extends FilePathWrapper {
 
         /** The file has been opened or forced, so the disk has all of it. */
         void onDisk(Path file) throws IOException;
+
+        default void beforeRead() {}
     }
 
     // MVStore creates further instances by reflection.
@@ -90,6 +92,7 @@ public final class RecordingFiles extends FilePathWrapper {
 
             @Override
             public synchronized int read(ByteBuffer into, long position) throws IOException {
+                target.beforeRead();
                 return file.read(into, position);
             }
 
