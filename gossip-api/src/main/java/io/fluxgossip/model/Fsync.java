@@ -13,7 +13,7 @@ import java.time.Duration;
 public record Fsync(Duration interval, boolean forced) {
 
     /**
-     * A batch every second, which is never forced to the disk.
+     * A batch every second, which is not forced to the disk.
      *
      * @deprecated use {@link #never()}
      */
@@ -29,6 +29,11 @@ public record Fsync(Duration interval, boolean forced) {
 
     /**
      * Writes a batch every second, and leaves it to the operating system when that reaches the disk.
+     *
+     * <p>The storage still syncs for its own needs. {@code MvStorage} can reuse space only after a sync, so it syncs
+     * its file after 32 batches of all topics together, after each 500 kB of records plus 1/32 of the file's size (1 MB
+     * at most), when it deletes the old records of a topic, and when it shrinks, opens or closes the file. That is less
+     * than once a second unless about 20 topics or 300 kB change each second.
      *
      * @since 0.1.0
      */

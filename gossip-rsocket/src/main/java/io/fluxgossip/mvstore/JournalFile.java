@@ -39,11 +39,21 @@ final class JournalFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
 
-    /** Size of records from which they are committed, and from which commits are forced. */
+    /** Size of records from which they are committed and forced in an empty file; see {@link #maxUnforcedBytes}. */
     static final int COMMIT_BYTES = 500 << 10;
 
-    /** Number of commits for which MVStore keeps replaced pages. Its getter differs between the versions of H2. */
-    static final int VERSIONS_TO_KEEP = 5;
+    /** The size of the file divided by this number is added to {@link #COMMIT_BYTES}. */
+    private static final int COMMIT_SIZE_DIVISOR = 32;
+
+    /** Limit of that sum. Larger commits fit into fewer gaps, so the file would grow. */
+    private static final long MAX_COMMIT_BYTES = 1 << 20;
+
+    /**
+     * MVStore reuses the space that a commit has freed in the commit that follows so many later. It is the lowest safe
+     * number: a commit may free a chunk and still list it as in use, which only the next commit corrects. The getter of
+     * this setting differs between the versions of H2.
+     */
+    static final int VERSIONS_TO_KEEP = 2;
 
     /** Space that large batches leave on the disk, since deleting records takes a commit too. */
     private static final long RESERVE_BYTES = 256 << 10;
@@ -100,8 +110,8 @@ final class JournalFile implements AutoCloseable {
     private long unforcedBytes;
     private int commitsSinceCheck;
 
-    /** Size of the generations that have been removed since their space was last released at once. */
-    private long removedBytes;
+    /** Number of further commits, each after a forced one, until the space of removed generations can be reused. */
+    private int commitsUntilRelease;
 
     private JournalFile(Path path, Owner owner, MVStore store) {
         this.path = path;
@@ -243,7 +253,7 @@ final class JournalFile implements AutoCloseable {
         try {
             reopenIfClosed();
             freeInterruptedBatches();
-            if (hasRoomFor(bytes.length + (next.state().last() ? COMMIT_OVERHEAD_BYTES : RESERVE_BYTES))) {
+            if (makeRoomFor(bytes.length + (next.state().last() ? COMMIT_OVERHEAD_BYTES : RESERVE_BYTES))) {
                 write(next, bytes, forced);
                 return bytes.length;
             }
@@ -263,12 +273,18 @@ final class JournalFile implements AutoCloseable {
         if (bytes.length > LARGE_RECORD_BYTES) {
             add(generation, RecordFormat.spacer(next.topic()));
         }
-        if (forced || next.state().last() || unforcedBytes >= COMMIT_BYTES) {
+        boolean isForceDue = forced || unforcedBytes >= maxUnforcedBytes();
+        if (isForceDue || next.state().last()) {
             commit();
         }
-        if (forced || unforcedBytes >= COMMIT_BYTES || unforcedCommits >= Recovery.MAX_UNFORCED_COMMITS) {
+        if (isForceDue || unforcedCommits >= Recovery.MAX_UNFORCED_COMMITS) {
             force();
         }
+    }
+
+    /** Returns the size of records after which the file is forced. It bounds the space that cannot be reused yet. */
+    private long maxUnforcedBytes() {
+        return Math.min(MAX_COMMIT_BYTES, COMMIT_BYTES + store.getFileStore().size() / COMMIT_SIZE_DIVISOR);
     }
 
     private void add(Generation generation, byte[] bytes) {
@@ -277,6 +293,15 @@ final class JournalFile implements AutoCloseable {
         records.put(number, bytes);
         uncommitted.add(new Appended(generation, number, bytes));
         unforcedBytes += bytes.length;
+    }
+
+    /** Returns whether there is room for so many bytes, if necessary in the space of removed generations. */
+    private boolean makeRoomFor(long bytes) {
+        if (hasRoomFor(bytes)) {
+            return true;
+        }
+        releaseSpace();
+        return hasRoomFor(bytes);
     }
 
     private boolean hasRoomFor(long bytes) {
@@ -292,6 +317,9 @@ final class JournalFile implements AutoCloseable {
             moveRemainingPages();
         }
         store.commit();
+        if (unforcedCommits == 0 && commitsUntilRelease > 0) {
+            commitsUntilRelease--;
+        }
         uncommitted.clear();
         unforcedCommits++;
         commitsSinceCheck++;
@@ -332,22 +360,21 @@ final class JournalFile implements AutoCloseable {
      * A commit is whole or absent, so the records that replace these generations never get lost without the removal.
      */
     private void remove(List<Generation> generations) {
-        force();
-        for (Generation generation : generations) {
-            removedBytes += generation.recordsIn(store).getRootPage().getDiskSpaceUsed(/* approximate= */ true);
-            store.removeMap(generation.mapName());
-        }
+        generations.forEach(generation -> store.removeMap(generation.mapName()));
         commit();
         force();
-        if (removedBytes >= CHUNK_SLACK_BYTES || (!generations.isEmpty() && !hasRoomFor(FILE_SLACK_BYTES))) {
-            releaseSpace();
+        if (!generations.isEmpty()) {
+            // A chunk can also hold pages of MVStore's own maps, which the following commits replace.
+            commitsUntilRelease = VERSIONS_TO_KEEP + 2;
         }
     }
 
-    /** MVStore releases space some commits after a removal, which a large batch or a full disk cannot wait for. */
+    /**
+     * Releases the space of removed generations at once, by empty commits. Each is forced, so this is only for callers
+     * that cannot wait for the commits of later batches.
+     */
     private void releaseSpace() {
-        removedBytes = 0;
-        for (int i = 0; i < VERSIONS_TO_KEEP + 3; i++) {
+        while (commitsUntilRelease > 0) {
             store.setStoreVersion(store.getStoreVersion());
             commit();
             force();
@@ -392,6 +419,7 @@ final class JournalFile implements AutoCloseable {
                     .toList();
             if (!abandoned.isEmpty()) {
                 remove(abandoned);
+                releaseSpace();
             }
             interrupted.clear();
         }
@@ -422,6 +450,7 @@ final class JournalFile implements AutoCloseable {
             replaceWithCopy();
             reopenIfClosed();
         } else {
+            releaseSpace();
             store.compactFile(COMPACTION_MILLIS);
             store.sync();
         }
