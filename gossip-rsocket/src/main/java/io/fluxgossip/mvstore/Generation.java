@@ -1,9 +1,13 @@
 package io.fluxgossip.mvstore;
 
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.WriteBuffer;
+import org.h2.mvstore.type.BasicDataType;
 import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.LongDataType;
 
@@ -41,6 +45,42 @@ record Generation(String topic, long number) {
     MVMap<Long, byte[]> recordsIn(MVStore store) {
         return store.openMap(
                 mapName(),
-                new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(ByteArrayDataType.INSTANCE));
+                new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(RecordType.INSTANCE));
+    }
+
+    /**
+     * Stores a record as {@link ByteArrayDataType} does, but checks its length before it allocates the array. In an
+     * incomplete page that length is arbitrary.
+     */
+    private static final class RecordType extends BasicDataType<byte[]> {
+
+        static final RecordType INSTANCE = new RecordType();
+
+        @Override
+        public int getMemory(byte[] record) {
+            return record.length;
+        }
+
+        @Override
+        public void write(WriteBuffer page, byte[] record) {
+            ByteArrayDataType.INSTANCE.write(page, record);
+        }
+
+        @Override
+        public byte[] read(ByteBuffer page) {
+            int length = DataUtils.readVarInt(page);
+            if (length < 0 || length > page.remaining()) {
+                throw new IllegalStateException(
+                        "a record has " + length + " bytes, and its page " + page.remaining() + " more");
+            }
+            byte[] record = new byte[length];
+            page.get(record);
+            return record;
+        }
+
+        @Override
+        public byte[][] createStorage(int size) {
+            return new byte[size][];
+        }
     }
 }

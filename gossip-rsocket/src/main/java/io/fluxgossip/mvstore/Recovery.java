@@ -2,12 +2,14 @@ package io.fluxgossip.mvstore;
 
 import io.fluxgossip.model.StorageException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -197,6 +199,7 @@ final class Recovery {
 
         long named = DataUtils.readHexLong(header, "version", 0);
         boolean wasClosed = header.containsKey("clean")
+                && areHeadersEqual()
                 && found.versions()
                         .subSet(named, false, named + MAX_UNFORCED_COMMITS, true)
                         .isEmpty();
@@ -217,6 +220,18 @@ final class Recovery {
                     path);
         }
         return whole;
+    }
+
+    /**
+     * Returns whether the two copies of the file's header are equal. If only one has been overwritten, MVStore combines
+     * the version of the new one with the old one's mark of a closed file.
+     */
+    private boolean areHeadersEqual() {
+        try (InputStream in = Files.newInputStream(path)) {
+            return Arrays.equals(in.readNBytes(ChunkHeaders.BLOCK_BYTES), in.readNBytes(ChunkHeaders.BLOCK_BYTES));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private long hideUntilWhole(ChunkHeaders found, long written) {
