@@ -152,6 +152,11 @@ public final class GossipCore {
         return parts.membership.namesake();
     }
 
+    /** Asks the members for how long this node was absent before this run. Returns the time; 0 without an answer. */
+    public long queryOwnAbsence(long now) {
+        return parts.peers.absences().queryEarlierRun(self().name(), now);
+    }
+
     /** Returns the senders of an event topic, with the events that have arrived of each. */
     public Senders senders(String topic) {
         return topics.get(topic).senders();
