@@ -40,6 +40,7 @@ public final class JournalContent {
 
     private long bytes;
     private long writtenMillis;
+    private boolean hasHeartbeats;
     private volatile boolean isWhole = true;
 
     /** @param writer the origin under which this node is going to write to the topic */
@@ -60,6 +61,7 @@ public final class JournalContent {
         }
         bytes += entry.bytes();
         writtenMillis = Math.max(writtenMillis, record.writtenMillis());
+        hasHeartbeats |= Heartbeats.isAnnouncement(record.state());
         reader.read(record.state(), Math.min(nowMillis, record.writtenMillis()));
     }
 
@@ -137,6 +139,11 @@ public final class JournalContent {
     /** Returns when the last record was written, by the wall clock; 0 if none was read. */
     public long writtenMillis() {
         return writtenMillis;
+    }
+
+    /** Returns whether the records have announced {@link Heartbeats}. */
+    boolean hasHeartbeats() {
+        return hasHeartbeats;
     }
 
     /** Returns false if reading has ended with a failure. */
