@@ -8,6 +8,7 @@ import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.OpenedJournal;
+import io.fluxgossip.node.journal.OutdatedTopics;
 import io.fluxgossip.node.journal.SharedAllowance;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.journal.WatchedJournal;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -67,10 +67,7 @@ final class DurableTopics {
      */
     private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
 
-    /**
-     * The topics that were stored longer than their {@code tombstoneTtl} ago, with that age, until the node has joined.
-     */
-    private final Map<String, Duration> outdated = new TreeMap<>();
+    private final OutdatedTopics outdatedTopics = new OutdatedTopics();
 
     DurableTopics(
             Loop loop,
@@ -216,7 +213,7 @@ final class DurableTopics {
                 writer.startAfter(previousWriter, content);
             } else if (content != null) {
                 writer.continueRestoredGeneration(content);
-                checkAge(config, content);
+                outdatedTopics.onRestored(config, content, loop.clockMillis());
             }
             writers.put(config.name(), writer);
             if (content != null && !content.isWhole()) {
@@ -226,16 +223,11 @@ final class DurableTopics {
         }
     }
 
-    private void checkAge(TopicConfig config, JournalContent content) {
-        Duration age = Duration.ofSeconds((loop.clockMillis() - content.writtenMillis()) / 1_000);
-        if (content.replica().size() > 0 && age.compareTo(config.tombstoneTtl()) > 0) {
-            outdated.put(config.name(), age);
-        }
-    }
-
     /** Warns of old stored topics, unless this node has begun its cluster, in which they are the last copy. */
     void warnOfOutdated(boolean hasFoundCluster) {
         assert loop.isWithin();
+        Map<String, Duration> outdated =
+                outdatedTopics.poll(loop.clockMillis(), () -> core.queryOwnAbsence(loop.now()));
         if (hasFoundCluster && !outdated.isEmpty()) {
             LOG.warn(
                     "{} has joined a running cluster with topics that it stored longer than tombstoneTtl ago: {}."
@@ -244,7 +236,6 @@ final class DurableTopics {
                     loop.id().name(),
                     outdated);
         }
-        outdated.clear();
     }
 
     /**
@@ -278,6 +269,7 @@ final class DurableTopics {
         if (writer != null) {
             writer.onUpdates(updates);
             changedWriters.add(writer);
+            outdatedTopics.onUpdates(topic, updates);
         }
     }
 

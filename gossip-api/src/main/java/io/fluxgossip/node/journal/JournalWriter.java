@@ -54,11 +54,6 @@ public final class JournalWriter {
     /** Number of intervals a journal may lag before writes are slowed down. */
     private static final int MAX_LAG_INTERVALS = 2;
 
-    /**
-     * Shortest time after which an idle topic gets an empty record, by which the next start knows the age of the file.
-     */
-    private static final long MIN_IDLE_RECORD_MILLIS = 3_600_000;
-
     private enum Phase {
         /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
         AWAITING_PREVIOUS_WRITER,
@@ -78,6 +73,9 @@ public final class JournalWriter {
 
         /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
         boolean hasWholeBatch;
+
+        /** Whether the announcement of {@link Heartbeats} has been passed to the storage. */
+        boolean hasAnnouncement;
 
         Generation(long number) {
             this.number = number;
@@ -179,8 +177,7 @@ public final class JournalWriter {
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
         this.policy = new RewritePolicy(replica, allowance);
-        this.idleRecordMillis =
-                Math.max(MIN_IDLE_RECORD_MILLIS, config.tombstoneTtl().toMillis() / 4);
+        this.idleRecordMillis = Heartbeats.intervalMillis(config);
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
         this.gate = new JournalGate(loop);
@@ -196,6 +193,7 @@ public final class JournalWriter {
         assert loop.isWithin();
         changes = new Generation(restored.generation());
         changes.bytes = restored.bytes();
+        changes.hasAnnouncement = restored.hasHeartbeats();
         copy = null;
         mayDelete = restored.isWhole();
         lastAppendMillis -= Math.max(0, loop.clockMillis() - restored.writtenMillis());
@@ -356,8 +354,7 @@ public final class JournalWriter {
         lastAppendMillis = loop.now();
         long startNanos = System.nanoTime();
         boolean forceToDisk = (fsync.isEachWrite() && generation.equals(changes)) || (fsync.forced() && piece.last());
-        Mono<Integer> stored =
-                journal.append(recordOf(generation, piece), forceToDisk).cache();
+        Mono<Integer> stored = store(generation, piece, forceToDisk).cache();
         pendingAppend = stored;
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
                 .subscribe(
@@ -374,6 +371,17 @@ public final class JournalWriter {
         if (timer != null) {
             timer.record(nanos, TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** Appends a piece, the first one of a generation after the announcement, and emits the bytes that they take. */
+    private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
+        Mono<Integer> stored = journal.append(recordOf(generation, piece), forceToDisk);
+        if (generation.hasAnnouncement) {
+            return stored;
+        }
+        generation.hasAnnouncement = true;
+        return journal.append(recordOf(generation, Heartbeats.announcement(topic)), /* forced= */ false)
+                .zipWhen(announced -> stored, Integer::sum);
     }
 
     private Storage.JournalRecord recordOf(Generation generation, State piece) {
@@ -581,7 +589,7 @@ public final class JournalWriter {
                     isBatchEnded = piece.last();
                     return isSkipped
                             ? Mono.just(false)
-                            : journal.append(recordOf(changes, piece), true).thenReturn(!piece.last());
+                            : store(changes, piece, /* forceToDisk= */ true).thenReturn(!piece.last());
                 });
     }
 
