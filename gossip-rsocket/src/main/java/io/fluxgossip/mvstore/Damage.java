@@ -16,6 +16,9 @@ import org.h2.mvstore.MVStoreException;
  */
 final class Damage {
 
+    /** Free heap in which every allocation for an intact page would have succeeded. */
+    private static final long AMPLE_HEAP_BYTES = 64 << 20;
+
     private Damage() {}
 
     /**
@@ -27,6 +30,7 @@ final class Damage {
         if (failure instanceof StorageException refused) {
             throw refused;
         }
+        checkHeap(failure, path);
         if (failure instanceof MVStoreException refused) {
             checkCode(refused, path);
         }
@@ -34,6 +38,18 @@ final class Damage {
                 .anyMatch(cause -> cause instanceof IOException && !(cause instanceof EOFException));
         if (isOfDisk || (Files.exists(path) && !(Files.isReadable(path) && Files.isWritable(path)))) {
             throw new StorageException("the journal " + path + " cannot be read and written: " + failure, failure);
+        }
+    }
+
+    /**
+     * Throws if the failure comes from a full heap. An {@link OutOfMemoryError} in spite of ample heap comes from a
+     * damaged page, in which MVStore has found an arbitrary length.
+     */
+    static void checkHeap(Throwable failure, Path path) {
+        Runtime jvm = Runtime.getRuntime();
+        if (failure instanceof OutOfMemoryError
+                && jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory() < AMPLE_HEAP_BYTES) {
+            throw new StorageException("the journal " + path + " cannot be read: " + failure, failure);
         }
     }
 

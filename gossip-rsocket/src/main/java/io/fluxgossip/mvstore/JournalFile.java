@@ -155,7 +155,7 @@ final class JournalFile implements AutoCloseable {
             Owner owner = Owner.read(store);
             Verification.checkContent(store);
             return new JournalFile(path, owner, store);
-        } catch (RuntimeException | AssertionError damaged) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError damaged) {
             if (store != null) {
                 store.closeImmediately();
             }

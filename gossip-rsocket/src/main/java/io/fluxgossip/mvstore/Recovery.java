@@ -73,7 +73,7 @@ final class Recovery {
                     .autoCommitDisabled()
                     .autoCommitBufferSize(0)
                     .open();
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             try {
                 opened.close();
             } catch (RuntimeException unclosed) {
@@ -109,14 +109,15 @@ final class Recovery {
         try {
             Verification.checkLength(path);
             return openVerified();
-        } catch (RuntimeException | AssertionError failure) { // MVStore asserts what it reads
+        } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
+            // MVStore asserts what it reads, and allocates whatever length it finds.
             showHiddenChunks(path);
             Damage.check(failure, path);
         }
         try {
             Verification.checkLength(path);
             return openVerified();
-        } catch (RuntimeException | AssertionError damaged) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError damaged) {
             Damage.check(damaged, path);
             return setAside(damaged);
         }
@@ -165,7 +166,7 @@ final class Recovery {
     private boolean isFoundWithoutSearch(long version) {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getCurrentVersion) == version;
-        } catch (RuntimeException | AssertionError misled) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError misled) {
             Damage.check(misled, path);
             return false;
         }
@@ -177,7 +178,7 @@ final class Recovery {
     private Map<String, Object> readHeader() {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getStoreHeader);
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             Damage.check(failure, path);
             return Map.of();
         }
@@ -240,7 +241,7 @@ final class Recovery {
             try {
                 found.hide(version, written);
                 return read(openNewest(path), this::verify);
-            } catch (RuntimeException | AssertionError incomplete) {
+            } catch (RuntimeException | AssertionError | OutOfMemoryError incomplete) {
                 Damage.check(incomplete, path);
                 if (first == null) {
                     first = incomplete;
@@ -298,7 +299,8 @@ final class Recovery {
             for (Generation generation : Generation.allOf(from)) {
                 copyIntactRecords(from, generation, to);
             }
-        } catch (RuntimeException | AssertionError unreadable) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError unreadable) {
+            Damage.checkHeap(unreadable, path);
             LOG.debug("the rest of {} cannot be read", path, unreadable);
         } finally {
             if (from != null) {
@@ -307,7 +309,7 @@ final class Recovery {
         }
     }
 
-    private static void copyIntactRecords(MVStore from, Generation generation, MVStore to) {
+    private void copyIntactRecords(MVStore from, Generation generation, MVStore to) {
         try {
             Cursor<Long, byte[]> all = generation.recordsIn(from).cursor(null);
             for (long number = 0;
@@ -318,7 +320,8 @@ final class Recovery {
                     to.commit();
                 }
             }
-        } catch (RuntimeException | AssertionError unreadable) {
+        } catch (RuntimeException | AssertionError | OutOfMemoryError unreadable) {
+            Damage.checkHeap(unreadable, path);
             LOG.debug("the rest of {} cannot be read", generation, unreadable);
         }
     }

@@ -26,6 +26,9 @@ class TornWriteTest {
 
     private static final NodeId NODE = new NodeId("n1", 1);
 
+    /** {@link Integer#MAX_VALUE} as MVStore writes a length. */
+    private static final byte[] LARGEST_LENGTH = {-1, -1, -1, -1, 7};
+
     private final Path file;
     private byte[] closed = {};
     private byte[] torn = {};
@@ -79,8 +82,15 @@ class TornWriteTest {
 
     @Test
     void arbitraryLengthOfARecordDoesNotExhaustTheHeap() throws IOException {
-        byte[] largestVarInt = {-1, -1, -1, -1, 7};
-        System.arraycopy(largestVarInt, 0, torn, recordPosition - 2, largestVarInt.length);
+        System.arraycopy(LARGEST_LENGTH, 0, torn, recordPosition - 2, LARGEST_LENGTH.length);
+
+        assertOnlyTheLastCommitIsLost();
+    }
+
+    @Test
+    void arbitraryLengthInTheListOfChunksDoesNotPreventTheStart() throws IOException {
+        int key = new String(torn, StandardCharsets.ISO_8859_1).indexOf("chunk.", recordPosition);
+        System.arraycopy(LARGEST_LENGTH, 0, torn, key - 1, LARGEST_LENGTH.length);
 
         assertOnlyTheLastCommitIsLost();
     }
