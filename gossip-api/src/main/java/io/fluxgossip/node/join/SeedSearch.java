@@ -97,6 +97,9 @@ public final class SeedSearch {
         /** The addresses for which the host name last stood; empty until it has been resolved. */
         private volatile List<Address> resolved = List.of();
 
+        /** Whether the last lookup of the host name has failed. */
+        private volatile boolean isUnknown;
+
         Seed(Address address) {
             this.address = address;
         }
@@ -233,9 +236,14 @@ public final class SeedSearch {
     /** Looks up the addresses of a seed, and remembers them. Completes empty if that fails. */
     private Mono<List<Address>> resolve(Seed seed) {
         return dialer().resolve(seed.address)
-                .doOnNext(addresses -> seed.resolved = List.copyOf(addresses))
-                .doOnError(failure ->
-                        LOG.debug("{} cannot be resolved: {}", seed.address, GossipException.reasonOf(failure)))
+                .doOnNext(addresses -> {
+                    seed.resolved = List.copyOf(addresses);
+                    seed.isUnknown = false;
+                })
+                .doOnError(failure -> {
+                    seed.isUnknown = true;
+                    LOG.debug("{} cannot be resolved: {}", seed.address, GossipException.reasonOf(failure));
+                })
                 .onErrorComplete();
     }
 
@@ -358,11 +366,15 @@ public final class SeedSearch {
                 .distinct();
     }
 
-    /** Returns the resolved addresses of the other seeds at which the last attempt has failed. Safe from any thread. */
+    /**
+     * Returns the resolved addresses of the other seeds at which the last attempt has failed, and the host name of each
+     * that cannot be resolved at present. Safe from any thread.
+     */
     Stream<Address> resolvedSeedsThatAreDown() {
         return seeds.values().stream()
                 .filter(seed -> seed.failure != null && !isSelf(seed))
-                .flatMap(seed -> seed.resolved.stream());
+                .flatMap(seed -> Stream.concat(
+                        seed.resolved.stream(), seed.isUnknown ? Stream.of(seed.address) : Stream.empty()));
     }
 
     /** Returns whether the seeds are unknown yet, or include another node. Safe from any thread. */

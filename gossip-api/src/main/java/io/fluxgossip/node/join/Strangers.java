@@ -28,8 +28,9 @@ import java.util.zip.CRC32;
  * caller, has a seed in common with the caller that is down, or has neither members nor seeds. A member at the address
  * of a seed is never sought. Safe from any thread.
  *
- * <p>Seeds are compared by their resolved addresses, since one host name stands for other nodes in each environment. A
- * seed that is up does not count: it gives the two nodes a member in common, unless its address was reused as well.
+ * <p>Seeds are compared by their resolved addresses, since one host name stands for other nodes in each environment.
+ * The name counts only if neither side can resolve it, as when its record has ended with the seed. A seed that is up
+ * does not count: it gives the two nodes a member in common, unless its address was reused as well.
  */
 public final class Strangers {
 
