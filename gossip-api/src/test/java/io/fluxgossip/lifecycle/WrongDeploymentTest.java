@@ -435,6 +435,29 @@ class WrongDeploymentTest {
         assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void memberThatCouldNotReadTheFirstFewValuesIsNoWitness(int values) {
+        Topic<String, String> old = fill(0, values);
+        GossipNode lenient = start("lenient", false);
+        lenient.topic(NUMBERS);
+        assertThat(becomesReady(lenient)).isTrue();
+        IntStream.range(0, 30).forEach(i -> old.put("k" + i, "text").block());
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
+    }
+
+    @Test
+    void memberThatOpenedTheTopicWhileItWasEmptyIsAWitness() {
+        Topic<String, String> feed = cluster.node("n1").topic(TEXTS);
+        cluster.node("n2").topic(NUMBERS);
+        assertThat(cluster.nodes()).allMatch(this::becomesReady);
+
+        IntStream.range(0, 20).forEach(i -> feed.put("k" + i, "text").block());
+
+        assertThat(becomesReady(strictReaderOfNumbers("new"))).isTrue();
+    }
+
     @Test
     void memberThatIsHeldBackIsNoWitness() {
         Topic<String, String> feed = fill(10, 0);
@@ -453,7 +476,7 @@ class WrongDeploymentTest {
         assertThat(becomesReady(strictReaderOfNumbers("second"))).isTrue();
         Topic<String, String> feed = cluster.node("n1").topic(TEXTS);
         feed.keys().forEach(key -> feed.put(key, "2").block());
-        cluster.advance(ofSeconds(15));
+        cluster.advance(ofSeconds(3));
         GossipNode wrong = start("wrong", true);
         wrong.topic(TopicSpec.of("t", Codec.utf8(), Codec.json(long[].class)));
 

@@ -74,6 +74,10 @@ record Sample(int own, int size, int unreadable, String firstError) {
                 unreadable > 0 ? firstError : text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
     }
 
+    boolean hasOnlyUnreadable() {
+        return size > 0 && unreadable == size;
+    }
+
     boolean isMostlyUnreadable() {
         return size >= MIN_SIZE && 2 * unreadable > size;
     }

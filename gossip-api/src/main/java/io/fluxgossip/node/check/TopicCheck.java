@@ -38,7 +38,10 @@ final class TopicCheck {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Time between two checks while the topic is held back, and from a wrong entry until its first report. */
+    /**
+     * Time between two checks while the topic is held back or this node is a witness, and from a wrong entry until its
+     * first report.
+     */
     private static final long SHORT_PAUSE_MILLIS = 2_000;
 
     /** Shortest time between two checks while a fault is only reported. */
@@ -65,11 +68,11 @@ final class TopicCheck {
      *
      * @param fault empty if there is none
      * @param lacksAnswers whether the kind of the topic is unknown because its holders are silent
-     * @param hasWitness whether a member that is in service cannot read the topic either
+     * @param showsService whether this node can read the topic, or a member that is in service cannot either
      */
     private record Verdict(
-            String fault, boolean isUnreadable, boolean holdsBack, boolean lacksAnswers, boolean hasWitness) {
-        static final Verdict NO_FAULT = new Verdict("", false, false, false, false);
+            String fault, boolean isUnreadable, boolean holdsBack, boolean lacksAnswers, boolean showsService) {
+        static final Verdict NO_FAULT = new Verdict("", false, false, false, true);
     }
 
     private final TopicChecks node;
@@ -86,7 +89,8 @@ final class TopicCheck {
     private boolean isUnreadable;
 
     /**
-     * Whether this node has been able to read the topic since it was admitted, or was admitted because of a witness.
+     * Whether this node has been able to read the topic since it was admitted, or was admitted because of a witness. An
+     * empty topic counts as readable, since its first values may be the ones that this version does not know.
      */
     private boolean wasInService;
 
@@ -118,7 +122,7 @@ final class TopicCheck {
 
     private void request() {
         if (!isCheckPending.getAndSet(true)) {
-            checkIn(isReported ? LONG_PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
+            checkIn(isReported && !isNoLongerReadable() ? LONG_PAUSE_MILLIS : SHORT_PAUSE_MILLIS);
         }
     }
 
@@ -219,7 +223,8 @@ final class TopicCheck {
                 || (topic.size() == 0 && topic.foreignEntries().heldCount() > 0);
         boolean isWrong = isKindConfirmed ? hasUnreadableState(sample) : otherKind.isPresent() || cannotRead(sample);
         boolean lacksAnswers = !isKindConfirmed && !isWrong && serving.stream().anyMatch(Holder::isSilent);
-        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty() && !hasWitness, lacksAnswers, hasWitness);
+        boolean showsService = hasWitness || (!isUseless && !sample.hasOnlyUnreadable());
+        return new Verdict(fault, isUseless, isWrong && !serving.isEmpty() && !hasWitness, lacksAnswers, showsService);
     }
 
     private String describeForeign(String writer) {
@@ -244,7 +249,7 @@ final class TopicCheck {
             checkIn(SHORT_PAUSE_MILLIS);
             return;
         }
-        wasInService |= !verdict.isUnreadable || verdict.hasWitness;
+        wasInService |= verdict.showsService;
         report(verdict.fault.isEmpty() ? null : "in topic '" + topic.name() + "', " + verdict.fault);
         isCheckPending.set(false);
         if (isReportOutdatedSoon()) {
