@@ -198,4 +198,28 @@ class OldVolumeTest {
 
         assertThat(warningsAtRestartAfter(TTL.multipliedBy(2), SPEC)).isOne();
     }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3, true, 1", "0, 1, true, 0", "3, 0, true, 0", "0, 3, false, 0"})
+    void onlyAnOldVolumeInARunningClusterIsReported(
+            int hoursIdle, int hoursStopped, boolean isClusterRunning, int warnings) {
+        TopicSpec<String, String> spec = SPEC.tombstoneTtl(Duration.ofHours(2));
+        MemoryStorage disks = new MemoryStorage(1);
+        try (LogLines lines = new LogLines();
+                SimulatedCluster other = SimulatedCluster.of(2, 1, node -> node.storage(disks))) {
+            other.topics(spec).get(0).put("token", "valid").subscribe();
+            other.advance(Duration.ofHours(hoursIdle).plusSeconds(5));
+            other.crash("n2");
+            if (!isClusterRunning) {
+                other.crash("n1");
+            }
+            other.advance(Duration.ofHours(hoursStopped));
+
+            Topic<String, String> restored = other.restart("n2").topic(spec);
+            other.advance(Duration.ofMinutes(1));
+
+            assertThat(lines.count("n2", "tombstoneTtl", "flags")).isEqualTo(warnings);
+            assertThat(restored.get("token")).isEqualTo("valid");
+        }
+    }
 }
