@@ -345,15 +345,19 @@ public final class Engine implements Transport.Host {
     /**
      * Marks the node as leaving, and waits until other members hold the entries that it holds.
      *
-     * @param timeout null for the default limits
+     * @param timeout null for the default limits; waiting writes have half of it to be submitted
      * @return completes empty on success; emits a description of what the members lack if the time runs out
      */
     Mono<String> handOver(@Nullable Duration timeout) {
-        return topics.submitWaitingWrites().then(Mono.defer(() -> {
-            loop.submit(() -> healthMonitor.onLeaving(loop.now()));
-            loop.submitInput(core::handOver);
-            return handovers.ofAllTopics(timeout);
-        }));
+        long startMillis = loop.now();
+        Mono<Void> submitted = topics.submitWaitingWrites();
+        return (timeout == null ? submitted : submitted.take(timeout.dividedBy(2), loop.timers()))
+                .then(Mono.defer(() -> {
+                    loop.submit(() -> healthMonitor.onLeaving(loop.now()));
+                    loop.submitInput(core::handOver);
+                    return handovers.ofAllTopics(
+                            timeout == null ? null : timeout.minusMillis(loop.now() - startMillis));
+                }));
     }
 
     /**

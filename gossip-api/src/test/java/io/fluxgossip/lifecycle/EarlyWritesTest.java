@@ -22,12 +22,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -119,14 +122,82 @@ class EarlyWritesTest {
             assertThat(cluster.time().minus(start)).isEqualTo(ofSeconds(10));
         }
 
-        @Test
-        void checkThatEndedInTimeLeavesTheDeadlineForALaterTopic() {
+        @ParameterizedTest
+        @ValueSource(ints = {9_900, 9_980, 20_000})
+        void checkThatEndedInTimeLeavesTheDeadlineForALaterTopic(int millis) {
+            cluster.latency(ofMillis(20));
+            Duration start = cluster.time();
             GossipNode node = cluster.add("new", NodeSpec::strict);
             node.topic(OTHER).put("k", "v").block(LIMIT);
-            cluster.advance(ofSeconds(20));
+            cluster.advance(start.plusMillis(millis).minus(cluster.time()));
 
             assertThatThrownBy(() -> node.topic(NUMBERS).put("k0", 1L).block(LIMIT))
                     .isInstanceOf(NotReadyException.class);
+        }
+
+        @Test
+        void writesFromTimersKeepTheirOrder() {
+            cluster.latency(ofMillis(20));
+            Topic<String, String> texts = cluster.add("new", NodeSpec::strict).topic(TEXTS);
+            for (int millis : new int[] {10, 20, 30}) {
+                cluster.scheduler()
+                        .schedule(() -> texts.put("k", "at " + millis).block(LIMIT), millis, TimeUnit.MILLISECONDS);
+            }
+
+            cluster.advance(ofSeconds(2));
+
+            assertThat(texts.get("k")).isEqualTo("at 30");
+        }
+
+        @Test
+        void writeInTheFunctionOfAnUpdateStaysAheadOfLaterWritesOfTheThread() {
+            GossipNode node = cluster.add("new", NodeSpec::strict);
+            Topic<String, String> checked = node.topic(OTHER);
+            cluster.runUntil(checked.ready().toFuture()::isDone);
+            Topic<String, String> unchecked = node.topic(TEXTS);
+            Mono<Version> update = checked.update("k", old -> {
+                unchecked.put("first", "v").subscribe();
+                return "v";
+            });
+            // Within the loop, a write does not advance the time.
+            CompletableFuture<?> done = checked.changes(Watch.keys("trigger").updatesOnly())
+                    .next()
+                    .flatMap(change -> Mono.zip(update, checked.put("second", "v")))
+                    .contextWrite(GossipNode.INLINE)
+                    .toFuture();
+
+            checked.put("trigger", "v").block(LIMIT);
+
+            assertThat(checked.keys()).doesNotContain("second");
+            cluster.runUntil(done::isDone);
+            assertThat(unchecked.get("first")).isEqualTo("v");
+            assertThat(checked.keys()).contains("k", "second");
+        }
+
+        @Test
+        void writeOnAPausedNodeEndsAfterThePause() {
+            Topic<String, String> texts = cluster.add("new", NodeSpec::strict).topic(TEXTS);
+            cluster.pause("new", ofSeconds(20));
+
+            assertThat(texts.put("k", "v").block(LIMIT)).isNotNull();
+        }
+
+        @Test
+        void publisherOfAWaitingPutAllMayWaitForWritesOfItsOwn() {
+            GossipNode node = cluster.add("new", NodeSpec::strict);
+            Topic<String, String> other = node.topic(OTHER);
+            Flux<Map.Entry<String, String>> entries = Flux.range(0, 1_000)
+                    .map(i -> Map.entry("e" + i, "v"))
+                    .doOnNext(entry -> {
+                        if (entry.getKey().equals("e900")) {
+                            other.put("progress", "900").block(LIMIT);
+                        }
+                    });
+
+            node.topic(TEXTS).putAll(entries).block(LIMIT);
+
+            assertThat(node.topic(TEXTS).size()).isEqualTo(1_030);
+            assertThat(other.get("progress")).isEqualTo("900");
         }
     }
 
@@ -171,6 +242,31 @@ class EarlyWritesTest {
 
             assertThat(later).succeedsWithin(LIMIT);
             assertThat(topic.keys()).containsOnly("later");
+        }
+
+        @Test
+        void putAllThatWaitsForItsPublisherDelaysNoLaterWrite() {
+            topic.putAll(Flux.just(Map.entry("first", "v")).concatWith(Flux.never()))
+                    .subscribe(null, closed -> {});
+            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(later).succeedsWithin(LIMIT);
+            assertThat(topic.keys()).containsOnly("first", "later");
+        }
+
+        @Test
+        void topicIsClosedWithoutWaitingForTheCheckOfAnother() {
+            Topic<String, String> other = node.topic(OTHER);
+            topic.put("k", "v").subscribe(null, closed -> {});
+            CompletableFuture<Void> left = other.leave().toFuture();
+
+            // The handover gives up after 5 s.
+            time.advanceTimeBy(ofSeconds(6));
+
+            assertThat(left).succeedsWithin(LIMIT);
+            assertThat(topic.size()).isZero();
         }
 
         @Test

@@ -24,8 +24,10 @@ import io.fluxgossip.storm.StormSeeds;
 import io.fluxgossip.testing.MemoryStorage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -100,10 +103,10 @@ class WriteOrderStormTest {
         private final Map<String, String> values = new HashMap<>();
         private final Map<String, String> siblings = new HashMap<>();
         private final Set<String> elements = new HashSet<>();
+        private final List<Integer> published = new ArrayList<>();
         private long count;
 
         private final List<CompletableFuture<?>> results = new ArrayList<>();
-        private final List<CompletableFuture<Version>> events = new ArrayList<>();
 
         Run(Delay delay, long seed) {
             this.delay = delay;
@@ -122,6 +125,8 @@ class WriteOrderStormTest {
         void check(End end) {
             List<ReplicatedTopic> topics = List.of(
                     node.topic(VALUES), node.topic(COUNTS), node.topic(SETS), node.topic(SIBLINGS), node.topic(EVENTS));
+            CompletableFuture<List<Integer>> received =
+                    node.topic(EVENTS).payloads().collectList().toFuture();
             Runnable writeAndEnd = () -> {
                 IntStream.range(0, WRITES).forEach(this::write);
                 switch (end) {
@@ -140,7 +145,7 @@ class WriteOrderStormTest {
             assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(LIMIT));
             node.dispose();
             node.onDispose().block(LIMIT);
-            assertThat(events.stream().map(CompletableFuture::join).toList()).isSorted();
+            assertThat(received).succeedsWithin(LIMIT).isEqualTo(published);
             checkStored();
         }
 
@@ -192,13 +197,23 @@ class WriteOrderStormTest {
                     : topic.put(key, value, Put.expiring(Duration.ofDays(1)));
         }
 
-        /** A batch may overtake a repeated update, so it has a key that only plain writes share. */
+        /**
+         * A batch may overtake a repeated update, so it has a key that only plain writes share. On a busy loop any
+         * write may come between two batches, so there it has one entry.
+         */
         private Mono<?> batch(String value) {
             if (random.nextBoolean()) {
                 return plainWrite("batched", value);
             }
-            values.put("batched", value);
-            return node.topic(VALUES).putAll(Map.of("batched", value));
+            Map<String, String> entries = new LinkedHashMap<>();
+            IntStream.range(1, batchSize()).forEach(i -> entries.put("entry" + i, value));
+            entries.put("batched", value);
+            values.putAll(entries);
+            return node.topic(VALUES).putAll(entries);
+        }
+
+        private int batchSize() {
+            return delay == Delay.PENDING_CHECK && random.nextInt(4) == 0 ? 600 : 1;
         }
 
         private Mono<?> conditionalWrite(String key, String value) {
@@ -256,10 +271,13 @@ class WriteOrderStormTest {
         }
 
         private Mono<?> event(int number) {
-            CompletableFuture<Version> published =
-                    node.topic(EVENTS).publish(number).toFuture();
-            events.add(published);
-            return Mono.fromFuture(published);
+            if (random.nextInt(3) == 0) {
+                int size = batchSize();
+                published.addAll(Collections.nCopies(size, number));
+                return node.topic(EVENTS).publishAll(Flux.just(number).repeat(size - 1));
+            }
+            published.add(number);
+            return node.topic(EVENTS).publish(number);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.writes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
@@ -182,5 +183,28 @@ class WriteOrderTest {
 
             assertThat(emitter).isCompletedWithValue(Thread.currentThread());
         }
+    }
+
+    @Test
+    void leaveWithATimeoutWaitsOnlyHalfOfItForABlockedFunction() {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        topic.update("k", old -> {
+                    entered.complete(null);
+                    return result.join();
+                })
+                .subscribe(null, closed -> {});
+        becomeReady();
+        assertThat(entered).succeedsWithin(LIMIT);
+
+        node.leave(Duration.ofSeconds(3)).onErrorComplete().subscribe();
+        time.advanceTimeBy(Duration.ofMillis(1_500));
+
+        assertThat(node.health()
+                        .any(health -> health.state() == Health.State.LEAVING)
+                        .toFuture())
+                .succeedsWithin(LIMIT)
+                .isEqualTo(true);
+        result.complete("v");
     }
 }

@@ -15,7 +15,6 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.loop.WaitingCalls;
-import io.fluxgossip.node.pipeline.BatchWriter;
 import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.AllWritten;
@@ -196,14 +195,13 @@ public final class EventLog {
      * already.
      */
     Mono<Version> write(Bytes value) {
-        return write(List.of(value), WaitingCalls.permitsFor(value.size()));
+        int permits = WaitingCalls.permitsFor(value.size());
+        return outcomeOf(inlet.call(() -> writeOrEnqueue(List.of(value), permits), permits));
     }
 
-    /** Writes events in their order, and emits the version of the last one. */
-    private Mono<Version> write(List<Bytes> values, int permits) {
-        return inlet.observe(
-                "gossip.publish",
-                inlet.call(() -> writeOrEnqueue(values, permits), permits).flatMap(this::whenWritten));
+    /** Emits the version of the last event of a batch when that has been written. */
+    private Mono<Version> outcomeOf(Mono<Batch> submitted) {
+        return inlet.observe("gossip.publish", submitted.flatMap(this::whenWritten));
     }
 
     /** Writes events at once if no earlier ones wait, and queues those that are not written. */
@@ -226,7 +224,7 @@ public final class EventLog {
      * @param encoder creates the value of an event
      */
     <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
-        return BatchWriter.write(payloads, encoder, batch -> write(batch, 0), limits);
+        return inlet.callAll(payloads, encoder, limits, batch -> writeOrEnqueue(batch, 0), this::outcomeOf);
     }
 
     /**

@@ -32,7 +32,7 @@ import reactor.util.context.Context;
  * @param <T> the type of the publisher's elements
  * @param <W> the type of an encoded write
  */
-public final class BatchWriter<T, W> implements CoreSubscriber<T> {
+final class BatchWriter<T, W> implements CoreSubscriber<T> {
 
     /** Largest number of elements that are requested, or written, at once. */
     private static final int MAX_BATCH_SIZE = Queues.SMALL_BUFFER_SIZE;
@@ -45,6 +45,7 @@ public final class BatchWriter<T, W> implements CoreSubscriber<T> {
 
     private final Function<T, W> encoder;
     private final Function<List<W>, ? extends Mono<?>> writer;
+    private final CallOrder.Series series;
     private final MonoSink<Void> sink;
 
     private final Queue<W> pending = Queues.<W>get(MAX_BATCH_SIZE).get();
@@ -74,23 +75,26 @@ public final class BatchWriter<T, W> implements CoreSubscriber<T> {
      * @param encoder creates the write for one element
      * @param writer applies a batch; completes when it is written
      */
-    public static <T, W> Mono<Void> write(
+    static <T, W> Mono<Void> write(
             Publisher<? extends T> elements,
             Function<T, W> encoder,
             Function<List<W>, ? extends Mono<?>> writer,
+            CallOrder.Series series,
             Limits limits) {
         return Mono.create(
-                sink -> elements.subscribe(new BatchWriter<>(encoder, writer, limits.maxEntryBytes(), sink)));
+                sink -> elements.subscribe(new BatchWriter<>(encoder, writer, series, limits.maxEntryBytes(), sink)));
     }
 
     private BatchWriter(
             Function<T, W> encoder,
             Function<List<W>, ? extends Mono<?>> writer,
+            CallOrder.Series series,
             int maxEntryBytes,
             MonoSink<Void> sink) {
         this.window = (int) Math.max(1, Math.min(MAX_BATCH_SIZE, MAX_REQUESTED_BYTES / maxEntryBytes));
         this.encoder = encoder;
         this.writer = writer;
+        this.series = series;
         this.sink = sink;
     }
 
@@ -180,10 +184,13 @@ public final class BatchWriter<T, W> implements CoreSubscriber<T> {
             } else if (writtenSinceRequest >= window - window / 4) {
                 int demand = writtenSinceRequest;
                 writtenSinceRequest = 0;
-                upstream().request(demand);
+                series.request(upstream(), demand);
             } else {
-                return;
+                break;
             }
+        }
+        if (!isWriting) {
+            series.pause();
         }
     }
 
@@ -214,6 +221,7 @@ public final class BatchWriter<T, W> implements CoreSubscriber<T> {
     /** Emits the result: the error, or completion if it is null. */
     private void terminate(@Nullable Throwable fault) {
         isTerminated = true;
+        series.pause();
         if (fault == null) {
             sink.success();
         } else {

@@ -7,10 +7,12 @@ import io.fluxgossip.node.loop.OrderedGate;
 import io.fluxgossip.node.loop.WaitingCalls;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -25,12 +27,13 @@ import reactor.core.scheduler.Scheduler;
  *       a new call of the loop. Without this wait, n queued updates of one key would also need n² attempts.
  * </ul>
  *
- * <p>The function of an update may wait for calls of its own, so these have an order apart from their thread's.
+ * <p>The function of an update, and the publisher of a {@link Series}, may wait for calls of their own. So these calls
+ * have an order apart from their thread's, and only its later calls wait behind them.
  */
 final class CallOrder {
 
-    /** Identifies the run of an update's function on this thread; null outside such a function. */
-    private static final ThreadLocal<@Nullable Object> FUNCTION_RUN = new ThreadLocal<>();
+    /** Identifies the current call of {@link #runApart} on this thread; null outside of it. */
+    private static final ThreadLocal<@Nullable Object> RUN_APART = new ThreadLocal<>();
 
     /**
      * The author and the subject of a call.
@@ -40,7 +43,7 @@ final class CallOrder {
      */
     record Caller(Object sequence, String topic, @Nullable Bytes key) {
         static Caller of(Thread thread, String topic, @Nullable Bytes key) {
-            return new Caller(Objects.requireNonNullElse(FUNCTION_RUN.get(), thread), topic, key);
+            return new Caller(Objects.requireNonNullElse(RUN_APART.get(), thread), topic, key);
         }
     }
 
@@ -52,7 +55,10 @@ final class CallOrder {
     /** The end of each update that has not been applied when its subscription returned. */
     private final Map<Caller, OneTimeSignal> queuedUpdates = new ConcurrentHashMap<>();
 
-    private final Map<Object, OrderedGate> gates = new ConcurrentHashMap<>();
+    private final Map<Object, Line> lines = new ConcurrentHashMap<>();
+
+    /** The waiting calls of one sequence, and the topics that they or their predecessors are for. */
+    private record Line(OrderedGate gate, Set<String> topics) {}
 
     CallOrder(Loop loop) {
         this.loop = loop;
@@ -61,7 +67,13 @@ final class CallOrder {
 
     /** Returns whether no call has to wait. */
     boolean isIdle() {
-        return gates.isEmpty() && queuedUpdates.isEmpty();
+        return lines.isEmpty() && queuedUpdates.isEmpty();
+    }
+
+    /** Returns whether a call has to wait for the check or behind other calls; see {@link #inTurn}. */
+    boolean delays(Caller caller, @Nullable OneTimeSignal check) {
+        Line line = lines.get(caller.sequence);
+        return (check != null && !check.hasHappened()) || (line != null && line.gate.delays(caller.sequence));
     }
 
     /**
@@ -73,10 +85,12 @@ final class CallOrder {
             Caller caller, @Nullable OneTimeSignal check, WaitingCalls.Account account, int permits, Mono<T> call) {
         Mono<T> whenFirst = Mono.defer(() ->
                 after(check, caller, Mono.defer(() -> after(queuedUpdates.get(caller), caller, call))));
-        OrderedGate gate = gates.get(caller.sequence);
-        return gate == null || !gate.delays(caller.sequence)
-                ? whenFirst
-                : gate.inTurn(caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
+        Line line = lines.get(caller.sequence);
+        if (line == null || !line.gate.delays(caller.sequence)) {
+            return whenFirst;
+        }
+        line.topics.add(caller.topic);
+        return line.gate.inTurn(caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
     }
 
     /** If the signal has yet to happen, this closes the gate of the caller until the call has been submitted. */
@@ -85,7 +99,7 @@ final class CallOrder {
             return call;
         }
         OneTimeSignal submitted = new OneTimeSignal();
-        submitted.asMono().subscribe(null, null, closeGate(caller.sequence)::open);
+        submitted.asMono().subscribe(null, null, closeGate(caller)::open);
         return signal.asMono()
                 .publishOn(resultThreads)
                 .doOnCancel(submitted::complete)
@@ -93,17 +107,22 @@ final class CallOrder {
     }
 
     /** The gate is closed within the atomic step, since an idle one may be removed at any time. */
-    private OrderedGate closeGate(Object sequence) {
-        return gates.compute(sequence, (same, existing) -> {
-            OrderedGate gate =
-                    existing != null ? existing : new OrderedGate(resultThreads, () -> removeIfIdle(sequence));
-            gate.close();
-            return gate;
-        });
+    private OrderedGate closeGate(Caller caller) {
+        return lines.compute(caller.sequence, (sequence, existing) -> {
+                    Line line = existing != null
+                            ? existing
+                            : new Line(
+                                    new OrderedGate(resultThreads, () -> removeIfIdle(sequence)),
+                                    ConcurrentHashMap.newKeySet());
+                    line.topics.add(caller.topic);
+                    line.gate.close();
+                    return line;
+                })
+                .gate;
     }
 
     private void removeIfIdle(Object sequence) {
-        gates.computeIfPresent(sequence, (same, gate) -> gate.isIdle() ? null : gate);
+        lines.computeIfPresent(sequence, (same, line) -> line.gate.isIdle() ? null : line);
     }
 
     /**
@@ -122,26 +141,90 @@ final class CallOrder {
                 });
     }
 
-    static <T extends @Nullable Object> T runFunction(Supplier<T> function) {
-        Object outer = FUNCTION_RUN.get();
-        FUNCTION_RUN.set(new Object());
+    /** Runs code of the application on behalf of a call. Later calls of the caller wait behind those that it makes. */
+    <T extends @Nullable Object> T runApart(Caller caller, Supplier<T> code) {
+        Object outer = RUN_APART.get();
+        Object run = new Object();
+        RUN_APART.set(run);
         try {
-            return function.get();
+            return code.get();
         } finally {
-            FUNCTION_RUN.set(outer);
+            RUN_APART.set(outer);
+            Line line = lines.get(run);
+            if (line != null) {
+                line.gate.whenPassed().subscribe(null, null, closeGate(caller)::open);
+            }
         }
     }
 
-    /** Completes when the calls that wait here have been passed on, and their updates have ended. */
-    Mono<Void> whenPassed() {
-        return Mono.defer(() -> Mono.when(
-                        gates.values().stream().map(OrderedGate::whenPassed).toList()))
-                .then(Mono.defer(() -> Mono.when(queuedUpdates.values().stream()
-                        .map(OneTimeSignal::asMono)
-                        .toList())));
+    /**
+     * The batches of one {@code putAll} or {@code publishAll}. A batch that has waited here keeps the turn for those
+     * that follow without a pause. So the elements that were at hand are written before later calls of the thread, and
+     * before the node closes, as if the first batch had not waited.
+     */
+    final class Series {
+
+        private record Turn(Caller caller, OrderedGate gate) {}
+
+        private volatile @Nullable Turn turn;
+        private volatile boolean isDelayed;
+
+        boolean hasTurn() {
+            return turn != null;
+        }
+
+        /** Returns whether a batch waits, or has the turn. */
+        boolean isDelayed() {
+            return isDelayed;
+        }
+
+        /** Returns a batch that takes the turn when it is subscribed to. The caller is about to make it wait. */
+        <T> Mono<T> takingTurn(Caller caller, Mono<T> batch) {
+            isDelayed = true;
+            return Mono.defer(() -> {
+                turn = new Turn(caller, closeGate(caller));
+                return batch;
+            });
+        }
+
+        /** Requests elements, which may run the publisher. */
+        void request(Subscription publisher, long count) {
+            Turn current = turn;
+            if (current == null) {
+                publisher.request(count);
+            } else {
+                runApart(current.caller, () -> {
+                    publisher.request(count);
+                    return count;
+                });
+            }
+        }
+
+        /** Gives up the turn, since no element is at hand. Called while no batch is being written. */
+        void pause() {
+            Turn ended = turn;
+            turn = null;
+            isDelayed = false;
+            if (ended != null) {
+                ended.gate.open();
+            }
+        }
     }
 
-    private static <T> Mono<T> afterSubscription(Mono<T> call, Runnable action) {
+    /** Completes when the calls to a topic that wait here have been passed on, and their updates have ended. */
+    Mono<Void> whenPassed(String topic) {
+        Mono<Void> gates = Mono.defer(() -> Mono.when(lines.values().stream()
+                .filter(line -> line.topics.contains(topic))
+                .map(line -> line.gate.whenPassed())
+                .toList()));
+        Mono<Void> updates = Mono.defer(() -> Mono.when(queuedUpdates.entrySet().stream()
+                .filter(update -> update.getKey().topic.equals(topic))
+                .map(update -> update.getValue().asMono())
+                .toList()));
+        return gates.then(updates);
+    }
+
+    static <T> Mono<T> afterSubscription(Mono<T> call, Runnable action) {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super T> subscriber) {

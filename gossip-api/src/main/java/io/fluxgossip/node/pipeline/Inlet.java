@@ -2,6 +2,7 @@ package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.TopicClosedException;
@@ -20,16 +21,20 @@ import io.fluxgossip.protocol.Written;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.Store;
+import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -57,6 +62,11 @@ public final class Inlet {
      * which can block, or for a slow disk.
      */
     private static final Duration MAX_WAIT_AT_END = Duration.ofSeconds(5);
+
+    /**
+     * Limit of {@link #advanceTimeWhile}. It exceeds the deadline of the checks, since a test may have paused the node.
+     */
+    private static final Duration MAX_VIRTUAL_WAIT = Duration.ofHours(1);
 
     private final Loop loop;
     private final GossipCore core;
@@ -185,9 +195,12 @@ public final class Inlet {
         Retry afterConflict = Retry.max(MAX_RETRIES)
                 .filter(WriteConflictException.class::isInstance)
                 .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure());
+        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
+        Function<@Nullable Entry, @Nullable Attempt> changeApart =
+                read -> order.<@Nullable Attempt>runApart(author, () -> change.apply(read));
         Mono<Version> update = order.update(
-                CallOrder.Caller.of(caller, topic, key),
-                onApplied -> Mono.defer(() -> updateOnce(caller, key, store, change, onApplied))
+                author,
+                onApplied -> Mono.defer(() -> updateOnce(caller, key, store, changeApart, onApplied))
                         .retryWhen(afterConflict));
         return inTurn(caller, key, WaitingCalls.permitsFor(key.size()), update);
     }
@@ -205,7 +218,7 @@ public final class Inlet {
         Entry read = store.get(key);
         Mono<Version> withoutWrite = Mono.empty();
         try {
-            Attempt attempt = CallOrder.<@Nullable Attempt>runFunction(() -> change.apply(read));
+            Attempt attempt = change.apply(read);
             if (attempt != null) {
                 return attempt(caller, attempt, onApplied);
             }
@@ -238,14 +251,64 @@ public final class Inlet {
                         .flatMap(Mono::justOrEmpty));
     }
 
+    /** Writes the elements of a publisher. Fails at the first write that is refused; earlier ones stay. */
+    public <T> Mono<Void> writeAll(Publisher<? extends T> elements, Function<T, PendingWrite> encoder, Limits limits) {
+        return inBatches(
+                elements,
+                encoder,
+                limits,
+                (caller, batch) -> applyAndAwaitJournal(caller, () -> applyAllOrFail(batch), 0));
+    }
+
     /**
-     * Applies one batch of a {@link BatchWriter}, and emits its size. Fails at the first write that is
-     * refused; earlier ones stay. It needs no permits of {@link WaitingCalls}, since a writer has one batch in
-     * progress at most.
+     * Passes the elements of a publisher to the loop in batches.
+     *
+     * @param input runs within the loop for each batch
+     * @param outcome waits for the end of a batch, given the result of its input
      */
-    public Mono<Integer> writeAll(List<PendingWrite> batch) {
-        Thread caller = Thread.currentThread();
-        return inTurn(caller, null, 0, applyAndAwaitJournal(caller, () -> applyAllOrFail(batch), 0));
+    public <T, W, R> Mono<Void> callAll(
+            Publisher<? extends T> elements,
+            Function<T, W> encoder,
+            Limits limits,
+            Function<List<W>, R> input,
+            Function<Mono<R>, Mono<?>> outcome) {
+        return inBatches(
+                elements,
+                encoder,
+                limits,
+                (caller, batch) -> outcome.apply(submit(caller, () -> input.apply(batch), 0)));
+    }
+
+    /** Batches need no permits of {@link WaitingCalls}, since a {@link BatchWriter} has one in progress at most. */
+    private <T, W> Mono<Void> inBatches(
+            Publisher<? extends T> elements,
+            Function<T, W> encoder,
+            Limits limits,
+            BiFunction<Thread, List<W>, Mono<?>> call) {
+        return Mono.defer(() -> {
+            CallOrder.Series series = order.new Series();
+            Function<List<W>, Mono<?>> writer = batch -> {
+                Thread caller = Thread.currentThread();
+                return batchInTurn(series, caller, call.apply(caller, batch));
+            };
+            return CallOrder.afterSubscription(
+                    BatchWriter.write(elements, encoder, writer, series, limits),
+                    () -> advanceTimeWhile(series::isDelayed));
+        });
+    }
+
+    private <T> Mono<T> batchInTurn(CallOrder.Series series, Thread caller, Mono<T> call) {
+        if (series.hasTurn()) {
+            return call;
+        }
+        if (isClosed()) {
+            return closedError();
+        }
+        OneTimeSignal check = awaitCheck();
+        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, null);
+        return order.delays(author, check)
+                ? order.inTurn(author, check, callsAwaitingLoop, 0, series.takingTurn(author, call))
+                : call;
     }
 
     private <T> Mono<T> applyAndAwaitJournal(Thread caller, Callable<T> input, int permits) {
@@ -273,17 +336,46 @@ public final class Inlet {
     /** Accepts a call unless the topic is being closed, and has it wait for its turn. */
     private <T> Mono<T> inTurn(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
         if (isClosed()) {
-            return Mono.error(
-                    loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
+            return closedError();
         }
-        OneTimeSignal check = null;
-        if (firstCheck != null && firstCheck.delaysWrites()) {
-            readiness.queryMembersUnlessOpen();
-            check = firstCheck.await();
+        OneTimeSignal check = awaitCheck();
+        if (check == null && order.isIdle()) {
+            return call;
         }
-        return check == null && order.isIdle()
-                ? call
-                : order.inTurn(CallOrder.Caller.of(caller, topic, key), check, callsAwaitingLoop, permits, call);
+        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
+        Mono<T> inTurn = order.inTurn(author, check, callsAwaitingLoop, permits, call);
+        if (!isTimeStanding() || !order.delays(author, check)) {
+            return inTurn;
+        }
+        AtomicBoolean isWaiting = new AtomicBoolean(true);
+        return CallOrder.afterSubscription(
+                inTurn.doFinally(end -> isWaiting.set(false)), () -> advanceTimeWhile(isWaiting::get));
+    }
+
+    private <T> Mono<T> closedError() {
+        return Mono.error(
+                loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
+    }
+
+    /** Starts the wait of a call for the first check, and returns its end; null if the call need not wait. */
+    private @Nullable OneTimeSignal awaitCheck() {
+        if (firstCheck == null || !firstCheck.delaysWrites()) {
+            return null;
+        }
+        readiness.queryMembersUnlessOpen();
+        return firstCheck.await();
+    }
+
+    private boolean isTimeStanding() {
+        return loop.timers() instanceof SteppedTime time && time.isStanding() && !loop.isWithin();
+    }
+
+    /** In a simulated cluster the caller drives the virtual time, so blocking on a delayed call would never end. */
+    private void advanceTimeWhile(BooleanSupplier isWaiting) {
+        if (isTimeStanding()) {
+            ((SteppedTime) loop.timers())
+                    .runUntil(() -> !isWaiting.getAsBoolean() || loop.isClosed(), MAX_VIRTUAL_WAIT);
+        }
     }
 
     private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
@@ -371,7 +463,7 @@ public final class Inlet {
             }
             return readiness
                     .whenWritesStarted()
-                    .then(order.whenPassed())
+                    .then(order.whenPassed(topic))
                     .then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()))
                     .take(MAX_WAIT_AT_END, loop.timers());
         });
@@ -387,7 +479,7 @@ public final class Inlet {
         return readiness
                 .whenWritesStarted()
                 .then(Mono.fromRunnable(this::beginClosing))
-                .then(checks.whenAwaitedChecksEnd())
+                .then(order.whenPassed(topic).or(checks.whenAwaitedChecksEnd()))
                 .then(whenCallsSubmitted())
                 .doOnTerminate(() -> loop.run(this::onClosed));
     }

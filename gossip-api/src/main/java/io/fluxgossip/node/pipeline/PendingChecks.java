@@ -3,11 +3,12 @@ package io.fluxgossip.node.pipeline;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
-import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -23,7 +24,7 @@ public final class PendingChecks {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Time from the first write that has to wait until the deadline. */
+    /** Longest time for which writes wait without a pause. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final Loop loop;
@@ -33,7 +34,9 @@ public final class PendingChecks {
     /** The checks for which a write is waiting. */
     private final Set<Check> awaited = new LinkedHashSet<>();
 
-    private boolean isDeadlineSet;
+    /** The timer of the deadline. It runs while {@link #awaited} is not empty. */
+    private Disposable deadline = Disposables.disposed();
+
     private volatile boolean hasStoppedWaiting;
 
     public PendingChecks(Loop loop) {
@@ -51,17 +54,12 @@ public final class PendingChecks {
             return isPending && !hasStoppedWaiting;
         }
 
-        /**
-         * Records that a write has to wait, and returns the signal that ends its wait. If a test has paused virtual
-         * time, the time is advanced until then, since the caller may be about to block on the result.
-         */
+        /** Records that a write has to wait, and returns the signal that ends its wait. */
         OneTimeSignal await() {
             if (!tryAdd(this)) {
                 end();
             }
-            if (loop.timers() instanceof SteppedTime time && time.isStanding() && !loop.isWithin()) {
-                time.runUntil(ended::hasHappened, MAX_WAIT);
-            }
+
             return ended;
         }
 
@@ -82,16 +80,17 @@ public final class PendingChecks {
         if (!check.delaysWrites()) {
             return false;
         }
-        awaited.add(check);
-        if (!isDeadlineSet) {
-            isDeadlineSet = true;
-            loop.schedule(this::onDeadline, MAX_WAIT.toMillis());
+        if (awaited.isEmpty()) {
+            deadline = loop.schedule(this::onDeadline, MAX_WAIT.toMillis());
         }
+        awaited.add(check);
         return true;
     }
 
     private synchronized void remove(Check check) {
-        awaited.remove(check);
+        if (awaited.remove(check) && awaited.isEmpty()) {
+            deadline.dispose();
+        }
     }
 
     private synchronized List<Check> awaited() {
@@ -99,12 +98,7 @@ public final class PendingChecks {
     }
 
     private void onDeadline() {
-        synchronized (this) {
-            isDeadlineSet = false;
-            if (awaited.isEmpty()) {
-                return;
-            }
-        }
+
         LOG.warn(
                 "{}: writes have waited {} s for the check of their topics (strict), and are applied without it",
                 loop.id().name(),

@@ -34,7 +34,6 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.node.pipeline.BatchWriter;
 import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.node.stream.ChangeStreams;
 import io.fluxgossip.node.stream.LatestValueSubscription;
@@ -357,7 +356,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
 
     @Override
     public Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
-        return BatchWriter.<Map.Entry<K, V>, PendingWrite>write(entries, codec::encodeWrite, inlet::writeAll, limits());
+        return inlet.<Map.Entry<K, V>>writeAll(entries, codec::encodeWrite, limits());
     }
 
     @Override
@@ -458,7 +457,7 @@ public final class LocalTopic<K, V> implements Topic<K, V> {
     }
 
     private Mono<Void> writeAll(List<PendingWrite> writes) {
-        return BatchWriter.write(Flux.fromIterable(writes), Function.identity(), inlet::writeAll, limits());
+        return inlet.writeAll(Flux.fromIterable(writes), Function.identity(), limits());
     }
 
     private Limits limits() {
