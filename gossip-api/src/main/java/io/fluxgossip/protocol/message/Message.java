@@ -218,8 +218,8 @@ public sealed interface Message {
      * @param writes the writes that the member must hold
      * @param ranges checksums of keys to compare, instead of listed writes; null for none
      * @param target the member to which the receiver forwards the request; null if it is for the receiver
-     * @param offersToCollect with a collection, whether the member first has to hold what all members hold, instead of
-     *     the reverse; otherwise whether the origin will serve requests for a collection
+     * @param offersToCollect whether a collection is reversed: the member first has to hold what all members hold.
+     *     Without a collection it is false; earlier nodes set it to offer collections, which is ignored
      * @param collection 0, or the id of a request that the member asks all members whether they hold its state, and
      *     answers with {@link MemberReceipts}; repetitions have the same id
      */

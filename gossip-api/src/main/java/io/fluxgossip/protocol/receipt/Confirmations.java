@@ -133,8 +133,7 @@ public final class Confirmations {
             collectors
                     .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))
                     .computeIfAbsent(
-                            StateProof.directionOfCollection(request),
-                            direction -> machines.collector(topic, direction))
+                            ProofWithCollection.directionOf(request), direction -> machines.collector(topic, direction))
                     .onRequest(peer, request);
         } else {
             responder.onRequest(peer, request);

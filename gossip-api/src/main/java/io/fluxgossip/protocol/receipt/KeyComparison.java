@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys in which the replicas of two nodes differ, for a {@link StateProof}.
+ * Finds the keys in which the replicas of two nodes differ, for a {@link KeyProof}.
  *
  * <p>The hash of a key gives it a <i>position</i> from 0 to 2^32 - 1. A <i>range</i> is an interval of positions with
  * about 16 keys, and a <i>page</i> is up to 256 adjacent ranges. The nodes compare one page per round trip:

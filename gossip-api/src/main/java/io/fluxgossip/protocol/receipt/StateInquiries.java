@@ -47,7 +47,10 @@ final class StateInquiries {
      */
     private static final long SLOW_RETRY_MILLIS = 1_000;
 
-    /** The retry delay doubles after each series of this many retries, at most {@link #MAX_DOUBLINGS} times. */
+    /**
+     * The retry delay, 200 ms in a local network, doubles after each series of this many retries, at most {@link
+     * #MAX_DOUBLINGS} times.
+     */
     private static final int RETRIES_PER_DOUBLING = 10;
 
     private static final int MAX_DOUBLINGS = 4;
@@ -183,7 +186,7 @@ final class StateInquiries {
         private final NodeId member;
         private final TopicWaits waits;
         private final OpenTopic topic;
-        private final StateProof proof;
+        private StateProof proof;
         private final Map<StatePoll, Phase> polls = new LinkedHashMap<>();
         private final Agenda.Task retry = agenda.task(this::retry);
         private final Runnable checkArrivals = this::checkArrivals;
@@ -205,7 +208,13 @@ final class StateInquiries {
             this.member = subject.member();
             this.waits = waits;
             this.topic = waits.open;
-            this.proof = new StateProof(context.self(), topic, subject.direction(), subject.isCollector());
+            this.proof = withCollectionIfAsked(StateProof.of(context.self(), topic, subject.direction()));
+        }
+
+        private StateProof withCollectionIfAsked(StateProof direct) {
+            return subject.isCollector()
+                    ? new ProofWithCollection(direct, context.self(), topic.name(), subject.direction())
+                    : direct;
         }
 
         private Receipt receipt() {
@@ -301,7 +310,7 @@ final class StateInquiries {
          * are late. If the topic does not push and the member is connected, they are fetched at once.
          */
         private void awaitArrivals() {
-            Collection<HashedWrite> missing = proof.writesMissingHere();
+            Collection<HashedWrite> missing = proof.removeAllArrived();
             report(
                     missing.isEmpty()
                             ? Receipt.BEHIND
@@ -393,7 +402,7 @@ final class StateInquiries {
             if (!topic.mayRead(member)) {
                 awaitMember(Receipt.FORBIDDEN);
             } else if (!proof.usesWatermarks() && !nodes.capabilitiesOf(member).comparesKeys()) {
-                proof.switchToWatermarks();
+                proof = withCollectionIfAsked(WatermarkProof.of(context.self(), topic, subject.direction()));
                 restart();
             } else if (proof.isFromAnotherReplica(answer)) {
                 restart();

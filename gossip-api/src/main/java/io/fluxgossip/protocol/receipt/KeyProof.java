@@ -1,0 +1,125 @@
+package io.fluxgossip.protocol.receipt;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.KeyFindings;
+import io.fluxgossip.protocol.message.KeyRanges;
+import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A proof by keys. It has three steps:
+ *
+ * <ol>
+ *   <li>Compare the checksums of the whole states. If they are equal, the proof is complete.
+ *   <li>Compare the keys page by page ({@link KeyComparison}), and collect the writes that the target lacks. A range
+ *       has about 16 keys, and a page 256 ranges.
+ *   <li>Wait until the target holds these writes.
+ * </ol>
+ *
+ * <p>Invariant: every write that the source held when the proof began is held or superseded at the target, or its key
+ * is in {@link #missingWrites} or has not been compared yet.
+ */
+abstract class KeyProof extends DirectProof {
+
+    /** With this many missing writes, no further keys are compared until some of the writes have arrived. */
+    private static final int MAX_MISSING_WRITES = 16_384;
+
+    /** The writes of the source that the target is not known to hold, by the hash of their key. */
+    final Map<Long, HashedWrite> missingWrites = new LinkedHashMap<>();
+
+    /**
+     * The position in the order of key hashes before which keys have been compared: 0 at first, and {@link
+     * KeyRanges#POSITIONS} at the end.
+     */
+    long comparedUpTo;
+
+    private boolean hasLastListHelped;
+
+    KeyProof(NodeId self, OpenTopic topic) {
+        super(self, topic);
+    }
+
+    /** Returns the writes of the source that the comparison of a page has shown the target to lack. */
+    abstract List<HashedWrite> missingIn(KeyRanges page, KeyFindings findings);
+
+    /** Returns the missing writes for the next request. */
+    abstract List<HashedWrite> createList(int maxBytes, boolean isRetry);
+
+    /** Returns whether a listed write need no longer be waited for, given the member's answer about it. */
+    abstract boolean isResolved(boolean isLackedByMember);
+
+    @Override
+    void discardEvidence() {
+        missingWrites.clear();
+    }
+
+    @Override
+    public final boolean isComplete() {
+        return hasAnswer() && comparedUpTo == KeyRanges.POSITIONS && missingWrites.isEmpty();
+    }
+
+    @Override
+    public final boolean usesWatermarks() {
+        return false;
+    }
+
+    @Override
+    public final boolean hasLastListHelped() {
+        return hasLastListHelped;
+    }
+
+    /** Returns whether the next step is to compare keys. */
+    final boolean isComparing() {
+        return comparedUpTo < KeyRanges.POSITIONS && missingWrites.size() < MAX_MISSING_WRITES;
+    }
+
+    @Override
+    public final ReceiptRequest createRequest(long number, int maxBytes, boolean isRetry) {
+        if (!isComparing()) {
+            return listRequest(number, createList(maxBytes, isRetry));
+        }
+        // The first request contains only the checksum of the whole state, which is enough if both are equal.
+        KeyRanges ranges = knowsMemberReplica()
+                ? KeyComparison.createPage(topic, comparedUpTo)
+                : new KeyRanges(KeyComparison.encodeChecksum(topic.confirmableState()), 0, 1, List.of());
+        return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null);
+    }
+
+    /** Adds the missing writes that a compared page has shown, or removes the listed writes that are resolved. */
+    @Override
+    final void onEvidence(ReceiptRequest request, ReceiptAnswer answer) {
+        KeyFindings findings = answer.keys();
+        if (findings == null) {
+            return;
+        }
+        KeyRanges page = request.ranges();
+        if (page != null) {
+            missingIn(page, findings).forEach(write -> missingWrites.putIfAbsent(write.keyHash(), write));
+            comparedUpTo = Math.min(KeyRanges.POSITIONS, Math.max(comparedUpTo, findings.comparedUpTo()));
+        }
+        BitSet lackedByMember = findings.marked();
+        List<HashedWrite> listed = request.writes();
+        int resolved = 0;
+        for (int i = 0; i < listed.size(); i++) {
+            if (isResolved(lackedByMember.get(i))) {
+                missingWrites.remove(listed.get(i).keyHash());
+                resolved++;
+            }
+        }
+        hasLastListHelped = resolved > 0 && resolved == listed.size();
+    }
+
+    /**
+     * Clears the flag that marks a write as deleted or expired. With the flag, a node that has purged the write is
+     * considered to hold it; without the flag, it is not.
+     */
+    static HashedWrite withoutEndedFlag(HashedWrite write) {
+        return new HashedWrite(write.keyHash(), write.version(), false);
+    }
+}
