@@ -28,7 +28,9 @@ import io.fluxgossip.node.merging.MergedTopics;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.shard.Candidates;
 import io.fluxgossip.node.shard.LocalShards;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
+import io.fluxgossip.node.topic.EventLogTopic;
+import io.fluxgossip.node.topic.ValueTopic;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -110,13 +112,13 @@ final class LocalNode implements GossipNode, SharedTopics {
 
     @Override
     public <K, V> Topic<K, V> topic(TopicSpec<K, V> spec) {
-        return engine.topics().open(spec);
+        return (ValueTopic<K, V>) engine.topics().open(spec);
     }
 
     @Override
     public <T> T topic(MergingSpec<T> spec) {
         TopicSpec<?, ?> topic = Access.parts(spec, TopicSpec.class);
-        return MergedTopics.wrap(spec, engine.topics().open(topic));
+        return MergedTopics.wrap(spec, (CellTopic<?, ?>) engine.topics().open(topic));
     }
 
     @Override
@@ -127,7 +129,8 @@ final class LocalNode implements GossipNode, SharedTopics {
                 topic.name(),
                 Access.parts(topic, SpecParts.class),
                 topic.config().mode());
-        LocalTopic<byte[], T> open = engine.topics().open(topic);
+        EventLogTopic<byte[], T> open =
+                (EventLogTopic<byte[], T>) engine.topics().open(topic);
         return new LocalEvents<>(
                 open,
                 open.codec(),

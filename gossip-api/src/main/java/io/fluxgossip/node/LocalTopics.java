@@ -241,10 +241,7 @@ public final class LocalTopics {
             });
             loop.perform(core.open(loop.now(), topic.spec().config(), topic.replica()));
             durableTopics.afterOpen(topic.spec().config(), topic.journalContent());
-            if (topic.replica().holdsEvents()) {
-                topic.events().onTopicOpened(core.senders(topic.name()));
-            }
-            topic.onOpened(core.mode(topic.name()), core.duplicateShare(topic.name()));
+            topic.onOpened();
             meters.register(topic);
             topic.readyGate()
                     .start(

@@ -17,12 +17,17 @@ import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
+import io.fluxgossip.node.topic.CellTopic;
+import io.fluxgossip.node.topic.EventLogTopic;
+import io.fluxgossip.node.topic.KeyedTopic;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.OwnershipGuard;
 import io.fluxgossip.node.topic.PropagationTimers;
+import io.fluxgossip.node.topic.ValueTopic;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
+import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,22 +102,28 @@ final class TopicFactory {
                 new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
         replica.setOtherKindListener(foreign::onRefused);
-        return new LocalTopic<>(
+        LocalTopic.Parts<K, V> parts = new LocalTopic.Parts<>(
                 loop,
                 core,
-                members,
-                inlet,
-                new LocalTopic.Lifecycle(content, gate, leave),
-                receipts,
-                new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()),
-                viewEngine,
-                logBudget,
                 spec,
                 replica,
                 foreign,
-                new OwnershipGuard(loop.id(), spec.name(), settings.isStrict()),
-                MergedTopics.createMergedState(spec, replica, loop, settings, members, foreign),
-                PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name())));
+                inlet,
+                new LocalTopic.Lifecycle(content, gate, leave),
+                receipts,
+                new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()));
+        // An event topic has the meters too, although it records nothing in them.
+        PropagationTimers timers =
+                PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name()));
+        if (replica.holdsEvents()) {
+            return new EventLogTopic<>(parts);
+        }
+        KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers);
+        MergedTopic merged = MergedTopics.createMergedState(spec, replica, loop, settings, members, foreign);
+        return merged != null
+                ? new CellTopic<>(parts, services, merged)
+                : new ValueTopic<>(
+                        parts, services, members, new OwnershipGuard(loop.id(), spec.name(), settings.isStrict()));
     }
 
     private Replica emptyReplica(TopicSpec<?, ?> spec) {

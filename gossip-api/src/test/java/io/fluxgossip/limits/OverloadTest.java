@@ -12,6 +12,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.node.Engine;
 import io.fluxgossip.node.journal.OpenedJournal;
+import io.fluxgossip.node.topic.ValueTopic;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -47,7 +48,8 @@ class OverloadTest {
             NodeSpecInternals.settings(
                     NodeSpec.of("test", "n").timers(VirtualTimeScheduler.create()), new NodeId("n", 1), 1 << 20),
             OpenedJournal.NONE);
-    private final Topic<String, String> topic = engine.topics().open(TestNodes.SPEC);
+    private final Topic<String, String> topic =
+            (ValueTopic<String, String>) engine.topics().open(TestNodes.SPEC);
     private final CountDownLatch free = new CountDownLatch(1);
 
     @BeforeEach
@@ -128,7 +130,8 @@ class OverloadTest {
 
     @Test
     void floodOfOneTopicLeavesRoomForAnother() {
-        Topic<String, String> flags = engine.topics().open(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
+        Topic<String, String> flags =
+                (ValueTopic<String, String>) engine.topics().open(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
         CompletableFuture<?> flood = onEventLoop(() -> flood(topic.put("k", "v")));
 
         CompletableFuture<?> others = onEventLoop(() -> Flux.range(0, 200)

@@ -1,5 +1,6 @@
 package io.fluxgossip.writes;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
@@ -14,6 +15,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.Engine;
 import io.fluxgossip.node.journal.OpenedJournal;
+import io.fluxgossip.node.topic.ValueTopic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +63,7 @@ class PutAllTest {
     }
 
     private Topic<String, String> topic() {
-        return engine.topics().open(SPEC);
+        return (ValueTopic<String, String>) engine.topics().open(SPEC);
     }
 
     private static Entry<String, String> entry(int number) {
@@ -98,7 +100,7 @@ class PutAllTest {
 
     @Test
     void entriesBeforeFirstRefusedEntryAreKept() {
-        Topic<String, String> topic = engine.topics()
+        Topic<String, String> topic = (ValueTopic<String, String>) engine.topics()
                 .open(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxKeys(5));
         TestPublisher<Entry<String, String>> publisher = TestPublisher.create();
         StepVerifier.create(topic.putAll(publisher))

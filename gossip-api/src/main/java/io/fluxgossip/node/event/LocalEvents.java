@@ -2,7 +2,7 @@ package io.fluxgossip.node.event;
 
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
-import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.To;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.Recipients;
@@ -37,7 +37,7 @@ import reactor.core.publisher.Mono;
  */
 public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
 
-    private final ReadableTopic<?, ?> topic;
+    private final ReplicatedTopic topic;
     private final EntryCodec<?, T> codec;
     private final EventLog log;
     private final ReadyGate gate;
@@ -53,7 +53,7 @@ public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
      * @param ownName the name of this node
      */
     public LocalEvents(
-            ReadableTopic<?, ?> topic,
+            ReplicatedTopic topic,
             EntryCodec<?, T> codec,
             EventLog log,
             ReadyGate gate,
@@ -70,7 +70,7 @@ public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
     }
 
     @Override
-    public ReadableTopic<?, ?> topic() {
+    public ReplicatedTopic topic() {
         return topic;
     }
 

@@ -2,7 +2,7 @@ package io.fluxgossip.node.merging;
 
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import java.util.Objects;
 import reactor.core.publisher.Mono;
 
@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
  *
  * @param topic the open topic that stores the cells; wrappers of the same topic are equal
  */
-record LocalCounter<K>(LocalTopic<K, Long> topic) implements CounterTopic<K>, MergedReads<K, Long> {
+record LocalCounter<K>(CellTopic<K, Long> topic) implements CounterTopic<K>, MergedReads<K, Long> {
 
     @Override
     public Mono<Version> add(K key, long delta) {

@@ -3,7 +3,7 @@ package io.fluxgossip.node.merging;
 import io.fluxgossip.MergingTopic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
  * @param topic the open topic that stores the cells
  * @param merge combines two values of a key
  */
-record LocalMerging<K, V>(LocalTopic<K, V> topic, BinaryOperator<V> merge)
+record LocalMerging<K, V>(CellTopic<K, V> topic, BinaryOperator<V> merge)
         implements MergingTopic<K, V>, MergedReads<K, V> {
 
     @Override

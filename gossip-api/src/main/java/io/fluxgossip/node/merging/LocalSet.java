@@ -4,7 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import java.util.Objects;
 import java.util.Set;
@@ -18,8 +18,7 @@ import reactor.core.publisher.Mono;
  * @param topic the open topic that stores the cells
  * @param elements the codec of single elements
  */
-record LocalSet<K, E>(LocalTopic<K, Set<E>> topic, Codec<E> elements)
-        implements SetTopic<K, E>, MergedReads<K, Set<E>> {
+record LocalSet<K, E>(CellTopic<K, Set<E>> topic, Codec<E> elements) implements SetTopic<K, E>, MergedReads<K, Set<E>> {
 
     private Bytes encode(E element) {
         return topic.codec().encode("element", elements, element);

@@ -4,7 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import java.util.List;
 import java.util.function.Function;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
  * @param topic the open topic that stores the cells
  * @param values the codec of a single sibling
  */
-record LocalSiblings<K, V>(LocalTopic<K, List<V>> topic, Codec<V> values)
+record LocalSiblings<K, V>(CellTopic<K, List<V>> topic, Codec<V> values)
         implements SiblingsTopic<K, V>, MergedReads<K, List<V>> {
 
     private Bytes encode(V value) {

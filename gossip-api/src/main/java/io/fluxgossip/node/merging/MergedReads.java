@@ -7,7 +7,7 @@ import io.fluxgossip.Snapshot;
 import io.fluxgossip.View;
 import io.fluxgossip.Watch;
 import io.fluxgossip.node.event.TopicDelegate;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,14 +16,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Implements {@link ReadableTopic} for all kinds of merging topics, by delegating to the {@link LocalTopic} that
+ * Implements {@link ReadableTopic} for all kinds of merging topics, by delegating to the {@link CellTopic} that
  * provides the merged values. {@link LocalCounter}, {@link LocalSet}, {@link LocalSiblings} and {@link LocalMerging}
  * add the methods for writing.
  */
 public interface MergedReads<K, V> extends ReadableTopic<K, V>, TopicDelegate {
 
     @Override
-    LocalTopic<K, V> topic();
+    CellTopic<K, V> topic();
 
     @Override
     default String name() {

@@ -15,7 +15,7 @@ import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.member.MemberPresence;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.settings.NodeSettings;
-import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.CellTopic;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
@@ -24,7 +24,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Creates the two parts that a merging topic has in addition to its {@link LocalTopic}: the {@link MergedTopic} that
+ * Creates the two parts that a merging topic has in addition to its {@link CellTopic}: the {@link MergedTopic} that
  * combines the entries of all writers of a key, and the typed wrapper that the application uses.
  */
 public final class MergedTopics {
@@ -74,12 +74,12 @@ public final class MergedTopics {
      * The codec of the values identifies the kind.
      */
     @SuppressWarnings("unchecked") // the factories of TopicSpec choose the codec that matches T
-    public static <T> T wrap(MergingSpec<T> spec, LocalTopic<?, ?> topic) {
-        return (T) wrapperFor(topic.codec().parts().values(), (LocalTopic<Object, Object>) topic);
+    public static <T> T wrap(MergingSpec<T> spec, CellTopic<?, ?> topic) {
+        return (T) wrapperFor(topic.codec().parts().values(), (CellTopic<Object, Object>) topic);
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // the codec determines the type of the values
-    private static Object wrapperFor(Codec<?> values, LocalTopic topic) {
+    private static Object wrapperFor(Codec<?> values, CellTopic topic) {
         if (values instanceof MergedCodecs.Elements<?> set) {
             return new LocalSet<>(topic, set.elements());
         }

@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Reads and writes an open merging topic: one of counters, sets, siblings, or values with a merge function. Its {@link
- * LocalTopic} owns it, and the classes in {@code node.merging} write through it.
+ * CellTopic} owns it, and the classes in {@code node.merging} write through it.
  *
  * <p>A merging topic loses no concurrent write, because each writer has an entry of its own for each key, a
  * <i>cell</i>. Readers see the merged value of all cells of a key; <i>siblings</i> are its concurrent values. {@link

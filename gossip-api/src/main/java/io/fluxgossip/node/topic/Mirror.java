@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the writes that make a topic equal to the source of {@link io.fluxgossip.Topic#mirror}. {@link LocalTopic}
+ * Computes the writes that make a topic equal to the source of {@link io.fluxgossip.Topic#mirror}. {@link ValueTopic}
  * passes it each {@link Diff} of the source, outside of the loop, and applies the result.
  *
  * <p>A reset compares only the entries that this node holds. A member that was cut off may deliver writes after it,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records two timers of a topic: how long writes of other nodes take to arrive here ({@link GossipMeter#PROPAGATION}),
- * and how long writes of this node take until all members hold them ({@link GossipMeter#HELD}). {@link LocalTopic}
+ * and how long writes of this node take until all members hold them ({@link GossipMeter#HELD}). {@link KeyedTopic}
  * passes it each applied entry.
  */
 public final class PropagationTimers {

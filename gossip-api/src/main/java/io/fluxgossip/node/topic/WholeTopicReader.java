@@ -34,7 +34,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Implements the reads of {@link LocalTopic} that concern all entries at once: keys, snapshots, streams of states, and
+ * Implements the reads of {@link KeyedTopic} that concern all entries at once: keys, snapshots, streams of states, and
  * views.
  *
  * <p>The streams have two sources of immutable, encoded states ({@link Moment}). {@link Moments} emits the states of

@@ -1,0 +1,222 @@
+package io.fluxgossip.node.topic;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Diff;
+import io.fluxgossip.Held;
+import io.fluxgossip.Put;
+import io.fluxgossip.Topic;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.access.PutParts;
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Limits;
+import io.fluxgossip.model.NotReadyException;
+import io.fluxgossip.model.TopicInfo;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Update;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
+/** The implementation of {@link Topic}: each key has the value of its last write. */
+public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K, V> {
+
+    private final Members members;
+    private final OwnershipGuard ownership;
+
+    public ValueTopic(Parts<K, V> parts, Services services, Members members, OwnershipGuard ownership) {
+        super(parts, services, /* merged= */ null);
+        this.members = members;
+        this.ownership = ownership;
+    }
+
+    @Override
+    public TopicInfo.Kind kind() {
+        return TopicInfo.Kind.VALUES;
+    }
+
+    @Override
+    void updateValues(List<Update> updates) {
+        publish(updates);
+    }
+
+    @Override
+    public @Nullable V get(K key) {
+        Entry entry = streams.visibleEntry(codec.encodeKey(key));
+        return entry == null ? null : codec.decodeValue(entry);
+    }
+
+    @Override
+    public Mono<Version> put(K key, V value) {
+        return Mono.defer(() -> inlet.write(codec.encodeWrite(key, value, null, null)));
+    }
+
+    @Override
+    public Mono<Version> put(K key, V value, Put options) {
+        PutParts parts = Access.parts(options, PutParts.class);
+        Function<Thread, Mono<Version>> write =
+                caller -> inlet.write(caller, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
+        Mono<Version> applied =
+                parts.condition() == null ? Mono.defer(() -> write.apply(Thread.currentThread())) : whenReady(write);
+        Ack ack = parts.heldBy();
+        return ack == null
+                ? applied
+                : applied.flatMap(version -> whenHeldBy(version, ack, parts.heldWithin()))
+                        .map(Held::version);
+    }
+
+    /**
+     * Emits the value that the condition has seen. Reading the key afterwards could find it removed, and a second
+     * attempt would then overtake later writes of the caller.
+     */
+    @Override
+    public Mono<V> putIfAbsent(K key, V value) {
+        return Mono.defer(() -> {
+            Absence absence = new Absence();
+            return whenReady(caller -> inlet.write(caller, codec.encodeWrite(key, value, null, absence)))
+                    .then(Mono.<V>empty())
+                    .onErrorResume(
+                            WriteConflictException.class,
+                            conflict -> Mono.justOrEmpty(absence.present).map(codec::decodeValue));
+        });
+    }
+
+    /** The condition that a key has no value. It keeps the entry for which it has failed. */
+    private static final class Absence implements Predicate<@Nullable Entry> {
+        private volatile @Nullable Entry present;
+
+        @Override
+        public boolean test(@Nullable Entry held) {
+            boolean isAbsent = held == null || !held.isShown();
+            present = isAbsent ? null : held;
+            return isAbsent;
+        }
+    }
+
+    @Override
+    public Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
+        return inlet.<Map.Entry<K, V>>writeAll(entries, codec::encodeWrite, limits());
+    }
+
+    @Override
+    public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
+        return whenReady(caller -> {
+            Bytes encoded = codec.encodeKey(key);
+            return inlet.update(caller, encoded, replica, held -> attempt(encoded, held, change));
+        });
+    }
+
+    /** Creates a write when the topic is ready. The function receives the thread that has subscribed. */
+    private Mono<Version> whenReady(Function<Thread, Mono<Version>> write) {
+        return Mono.defer(() -> {
+            Thread caller = Thread.currentThread();
+            return readyGate().runWhenOpen(Mono.defer(() -> write.apply(caller)));
+        });
+    }
+
+    /**
+     * Applies the function to an entry. The resulting write fails with a conflict if the key has changed meanwhile.
+     * A null result deletes the key. A replaced value keeps its remaining lifetime, and a new one gets the topic's.
+     */
+    private Inlet.@Nullable Attempt attempt(
+            Bytes key, @Nullable Entry held, Function<@Nullable V, @Nullable V> change) {
+        V oldValue = held == null || !held.isShown() ? null : codec.decodeValue(held);
+        V newValue = change.apply(oldValue);
+        if (oldValue == null && newValue == null) {
+            return null;
+        }
+        Predicate<@Nullable Entry> isUnchanged = isUnchangedSince(held);
+        Bytes value = newValue == null ? null : codec.encodeValue(key, newValue);
+        if (value == null) {
+            return Inlet.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
+        }
+        ownership.checkUpdateOf(held);
+        return Inlet.Attempt.of(
+                oldValue == null
+                        ? new PendingWrite(key, value, codec.parts().lease(), isUnchanged)
+                        : PendingWrite.thatKeepsLease(key, value, isUnchanged));
+    }
+
+    /**
+     * Returns a test that the key was not written since it was read, and that its value has neither expired nor become
+     * visible again.
+     *
+     * @param read null if the key had no entry
+     */
+    private static Predicate<@Nullable Entry> isUnchangedSince(@Nullable Entry read) {
+        return read == null
+                ? Objects::isNull
+                : held -> held != null && held.version().equals(read.version()) && held.isShown() == read.isShown();
+    }
+
+    @Override
+    public Mono<Version> remove(K key) {
+        return Mono.defer(() -> inlet.write(new PendingWrite(codec.encodeKey(key), null)));
+    }
+
+    @Override
+    public Mono<Version> remove(K key, @Nullable Version expected) {
+        if (expected == null) {
+            return remove(key);
+        }
+        Predicate<@Nullable Entry> condition =
+                entry -> entry != null && entry.version().equals(expected);
+        return whenReady(caller -> inlet.write(caller, new PendingWrite(codec.encodeKey(key), null, null, condition)));
+    }
+
+    @Override
+    public Mono<Void> mirror(Publisher<Diff<K, V>> source) {
+        Objects.requireNonNull(source, "source");
+        // The gate fails after its time limit, but a mirror waits for as long as the topic is not ready.
+        Mono<Void> mirroring = readyGate()
+                .runWhenOpen(Mono.empty())
+                .retryWhen(Retry.indefinitely().filter(NotReadyException.class::isInstance))
+                .then(Mono.defer(() -> follow(source)));
+        return untilClosed(mirroring).or(receipts.whenNodeIsClosed());
+    }
+
+    private Mono<Void> follow(Publisher<Diff<K, V>> source) {
+        Mirror<K, V> mirror = new Mirror<>(replica, codec, () -> loop.clockMillis() - core.clockAheadMillis(), members);
+        Mono<Void> correcting = streams.changedKeys()
+                .filter(mirror::hasLateWrite)
+                .concatMap(key -> correct(mirror, key), 0)
+                .then(Mono.never());
+        Mono<Void> following = Flux.from(source)
+                .concatMap(diff -> writeAll(mirror.writesFor(diff)), 0)
+                .then();
+        return correcting.or(following);
+    }
+
+    /** Compares again after each write, since the source may have changed meanwhile. */
+    private Mono<Void> correct(Mirror<K, V> mirror, Bytes key) {
+        return Mono.fromSupplier(() -> mirror.correctionFor(key))
+                .flatMap(write -> inlet.write(write)
+                        .onErrorComplete(WriteConflictException.class)
+                        .then(correct(mirror, key)));
+    }
+
+    private Mono<Void> writeAll(List<PendingWrite> writes) {
+        return inlet.writeAll(Flux.fromIterable(writes), Function.identity(), limits());
+    }
+
+    private Limits limits() {
+        return spec().config().limits();
+    }
+
+    @Override
+    public @Nullable Entry entry(K key) {
+        Entry entry = streams.visibleEntry(codec.encodeKey(key));
+        return entry == null ? null : entry.toldAt(loop.now());
+    }
+}
