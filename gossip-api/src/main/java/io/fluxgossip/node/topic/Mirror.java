@@ -100,25 +100,40 @@ final class Mirror<K, V> {
         }
     }
 
-    /** Returns whether a changed key has a late value or delete. An expiry is neither. */
-    boolean hasLateWrite(Bytes key) {
+    /** Whether the value or delete of a changed key was written before the source's. An expiry is never late. */
+    enum Lateness {
+        IN_TIME,
+        LATE,
+        /** It is late unless the clocks differ. It is corrected once, so that two mirrors do not take turns. */
+        DOUBTFUL
+    }
+
+    Lateness latenessOf(Bytes key) {
         Source current = source;
         Entry held = store.get(key);
         if (current == null || held == null) {
-            return current != null; // Only an old delete arrives without its key.
+            return current != null ? Lateness.LATE : Lateness.IN_TIME; // Only an old delete arrives without its key.
         }
         if ((!held.isShown() && held.lease() != null)
                 || !differs(held, current.rows().get(key))) {
-            return false;
+            return Lateness.IN_TIME;
         }
-        long nowMillis = clockMillis.getAsLong();
-        long limitMillis = Math.max(current.resetMillis(), nowMillis - members.millisSinceLastArrival());
+        long limitMillis = limitMillis(current);
         if (held.writtenMillis() < limitMillis || members.isAbsent(held.origin().life())) {
-            return true;
+            return Lateness.LATE;
         }
-        if (held.writtenMillis() >= limitMillis + MAX_SKEW_MILLIS) {
-            return false;
-        }
+        return held.writtenMillis() < limitMillis + MAX_SKEW_MILLIS ? Lateness.DOUBTFUL : Lateness.IN_TIME;
+    }
+
+    /** Returns the time before which a write is late: the last reset, or the last arrival of a member. */
+    private long limitMillis(Source current) {
+        return Math.max(current.resetMillis(), clockMillis.getAsLong() - members.millisSinceLastArrival());
+    }
+
+    /** Records a doubtful write, and returns whether it is the first one of its key at the present limit. */
+    boolean recordDoubtful(Bytes key) {
+        Source current = Objects.requireNonNull(source);
+        long limitMillis = limitMillis(current);
         Long lastLimit = current.correctedAtLimit().put(key, limitMillis);
         return lastLimit == null || limitMillis - lastLimit > MAX_SKEW_MILLIS;
     }

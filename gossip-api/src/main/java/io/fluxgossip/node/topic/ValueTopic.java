@@ -189,13 +189,23 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
     private Mono<Void> follow(Publisher<Diff<K, V>> source) {
         Mirror<K, V> mirror = new Mirror<>(replica, codec, () -> loop.clockMillis() - core.clockAheadMillis(), members);
         Mono<Void> correcting = streams.changedKeys()
-                .filter(mirror::hasLateWrite)
-                .concatMap(key -> correct(mirror, key), 0)
+                .concatMap(key -> correctIfLate(mirror, key), 0)
                 .then(Mono.never());
         Mono<Void> following = Flux.from(source)
                 .concatMap(diff -> writeAll(mirror.writesFor(diff)), 0)
                 .then();
         return correcting.or(following);
+    }
+
+    private Mono<Void> correctIfLate(Mirror<K, V> mirror, Bytes key) {
+        return switch (mirror.latenessOf(key)) {
+            case IN_TIME -> Mono.empty();
+            case LATE -> correct(mirror, key);
+            case DOUBTFUL -> {
+                boolean isFirst = mirror.recordDoubtful(key);
+                yield isFirst ? correct(mirror, key) : Mono.empty();
+            }
+        };
     }
 
     /** Compares again after each write, since the source may have changed meanwhile. */

@@ -307,7 +307,11 @@ public final class PushScheduler {
         lacking.watermarks().forEach((origin, peerWatermark) -> {
             boolean isPeerBehind = topic.replica().watermark(origin) > peerWatermark
                     && context.role().sends(context.self(), origin);
-            if (isPeerBehind && queue.isWorthSending(topic.name(), origin, peerWatermark)) {
+            if (!isPeerBehind) {
+                return;
+            }
+            queue.onBehind(topic.name(), origin, peerWatermark);
+            if (queue.isWorthSending(topic.name(), origin)) {
                 if (isOffered && !mustPush(topic, origin)) {
                     queue.announce(topic.name(), origin, Purpose.OFFER);
                 } else if (!queue.isWorkingOff(topic.name(), origin)) {

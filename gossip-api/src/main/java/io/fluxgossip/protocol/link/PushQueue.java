@@ -131,17 +131,23 @@ public final class PushQueue {
     }
 
     /**
-     * Counts that the peer has reported the watermark {@code theirs}, and returns whether the rest of the history is
-     * sent: at the 1st, 2nd, 4th, 8th... report. A watermark that does not move means that the peer refuses entries.
-     */
-    public boolean isWorthSending(String topic, NodeId origin, long theirs) {
+     * Counts that the peer has reported a watermark behind that of this node. */
+    public void onBehind(String topic, NodeId origin, long theirs) {
         if (unmoved.size() > MAX_UNMOVED) {
             unmoved.clear();
         }
         Unmoved last = unmoved.get(new HistoryId(topic, origin));
         int times = last != null && last.watermark() == theirs ? last.times() + 1 : 1;
         unmoved.put(new HistoryId(topic, origin), new Unmoved(theirs, times));
-        return Integer.bitCount(times) == 1;
+    }
+
+    /**
+     * Returns whether the rest of a history is sent: after the 1st, 2nd, 4th, 8th... report of the same watermark. A
+     * watermark that does not move means that the peer refuses entries.
+     */
+    public boolean isWorthSending(String topic, NodeId origin) {
+        Unmoved last = unmoved.get(new HistoryId(topic, origin));
+        return last == null || Integer.bitCount(last.times()) == 1;
     }
 
     // Notices

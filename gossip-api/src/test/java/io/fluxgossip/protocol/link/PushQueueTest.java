@@ -175,28 +175,28 @@ class PushQueueTest {
     @Test
     void unchangedPeerWatermarkTriggersResendOnlyAtPowersOfTwo() {
         PushQueue queue = new PushQueue();
-        assertThat(IntStream.rangeClosed(1, 20).filter(time -> queue.isWorthSending("t", A, 5)))
+        assertThat(IntStream.rangeClosed(1, 20).filter(time -> isSentAfterReport(queue, "t", A, 5)))
                 .containsExactly(1, 2, 4, 8, 16);
-        assertThat(queue.isWorthSending("t", A, 6)).as("it has moved").isTrue();
-        assertThat(queue.isWorthSending("t", A, 6)).isTrue();
-        assertThat(queue.isWorthSending("t", A, 6)).isFalse();
+        assertThat(isSentAfterReport(queue, "t", A, 6)).as("it has moved").isTrue();
+        assertThat(isSentAfterReport(queue, "t", A, 6)).isTrue();
+        assertThat(isSentAfterReport(queue, "t", A, 6)).isFalse();
     }
 
     @Test
     void resendBackoffIsKeptPerTopicAndOrigin() {
         PushQueue queue = new PushQueue();
-        IntStream.rangeClosed(1, 2).forEach(time -> queue.isWorthSending("t", A, 5));
-        assertThat(queue.isWorthSending("t", B, 5)).isTrue();
-        assertThat(queue.isWorthSending("u", A, 5)).isTrue();
-        assertThat(queue.isWorthSending("t", A, 5)).isFalse();
+        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport(queue, "t", A, 5));
+        assertThat(isSentAfterReport(queue, "t", B, 5)).isTrue();
+        assertThat(isSentAfterReport(queue, "u", A, 5)).isTrue();
+        assertThat(isSentAfterReport(queue, "t", A, 5)).isFalse();
     }
 
     @Test
     void resendBackoffIsResetWhenTooManyOriginsAreTracked() {
         PushQueue queue = new PushQueue();
-        IntStream.rangeClosed(1, 2).forEach(time -> queue.isWorthSending("t", A, 5));
-        LongStream.rangeClosed(1, 10_000).forEach(i -> queue.isWorthSending("t", new NodeId("many", i), 5));
-        assertThat(queue.isWorthSending("t", A, 5)).as("the third time").isTrue();
+        IntStream.rangeClosed(1, 2).forEach(time -> isSentAfterReport(queue, "t", A, 5));
+        LongStream.rangeClosed(1, 10_000).forEach(i -> isSentAfterReport(queue, "t", new NodeId("many", i), 5));
+        assertThat(isSentAfterReport(queue, "t", A, 5)).as("the third time").isTrue();
     }
 
     @Test
@@ -261,5 +261,10 @@ class PushQueueTest {
         queue.onSent(9, new Message.Prune("t"));
         assertThat(queue.sentMillis()).isEqualTo(9);
         assertThat(queue.pushedMillis()).as("an announcement is no push").isEqualTo(5);
+    }
+
+    private static boolean isSentAfterReport(PushQueue queue, String topic, NodeId origin, long watermark) {
+        queue.onBehind(topic, origin, watermark);
+        return queue.isWorthSending(topic, origin);
     }
 }
