@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -442,8 +443,10 @@ public final class Loop {
         /** How the call has got its permits; null if it has run at once, without any. */
         private WaitingCalls.@Nullable Admission admission;
 
-        /** Counts the two steps, and then the attempts to emit. */
         private final AtomicInteger steps = new AtomicInteger();
+
+        /** Several threads may try to emit the result; see {@link Delivery#emitOnCaller}. */
+        private final AtomicBoolean isEmitted = new AtomicBoolean();
 
         private @Nullable T result;
         private @Nullable Throwable failure;
@@ -471,14 +474,14 @@ public final class Loop {
 
         @Override
         public void emitElsewhere() {
-            if (steps.get() == READY) {
+            if (!isEmitted.get()) {
                 delivery.emitElsewhere(this::emitOnce, isWait);
             }
         }
 
         @Override
         public void emitOnce() {
-            if (steps.getAndIncrement() != READY) {
+            if (isEmitted.getAndSet(true)) {
                 return;
             }
             if (admission == null) {

@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.sketch.IncomingStateSketch;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -30,7 +31,7 @@ final class DivergenceChecks {
      *
      * @param stateSum the lower half of the checksum of the entries that the peer held at that time
      */
-    record PeerState(Digest digest, int stateSum) {}
+    record PeerState(Digest digest, StateSum stateSum) {}
 
     /** The detection and the repair for one topic. */
     final class Check {

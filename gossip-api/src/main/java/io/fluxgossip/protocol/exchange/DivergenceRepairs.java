@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.sketch.HashedOrigins;
 import io.fluxgossip.protocol.sketch.IncomingStateSketch;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -56,12 +57,12 @@ public final class DivergenceRepairs {
     /**
      * Checks a digest of the peer now, or as soon as this node covers it. It replaces an earlier one that still waits.
      *
-     * @param stateSum the lower half of the checksum of the peer's entries; 0 if the peer has sent none
+     * @param stateSum the lower half of the checksum of the peer's entries
      */
-    void onDigest(PeerSync sync, OpenTopic topic, Digest digest, int stateSum) {
+    void onDigest(PeerSync sync, OpenTopic topic, Digest digest, StateSum stateSum) {
         Check check = sync.divergences().of(topic.name());
         checkPending(sync, topic, check);
-        boolean isComparable = stateSum != 0
+        boolean isComparable = !stateSum.isWithheld()
                 && !topic.replica().hasUntrackedRefusals()
                 && !topic.holders().observers().contains(sync.peer());
         check.setPending(isComparable ? new PeerState(digest, stateSum) : null);
@@ -86,7 +87,8 @@ public final class DivergenceRepairs {
         if (expectedSum.isEmpty()) {
             return;
         }
-        int difference = pending.stateSum() - OpenTopic.comparable(expectedSum.getAsLong());
+        int difference =
+                pending.stateSum().wire() - StateSum.of(expectedSum.getAsLong()).wire();
         if (check.recordDifference(difference) && check.undecodedSketch() == null) {
             context.count(Counter.DIVERGENCES, 1);
             requestSketch(sync, topic, check, pending.digest());

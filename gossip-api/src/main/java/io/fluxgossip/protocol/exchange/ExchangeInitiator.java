@@ -20,6 +20,7 @@ import io.fluxgossip.protocol.sketch.HashedOrigins;
 import io.fluxgossip.protocol.sketch.IncomingDigestSketch;
 import io.fluxgossip.protocol.sketch.PeerDigest;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +138,7 @@ public final class ExchangeInitiator {
             TopicExchange exchange = exchangeOf(differs.topic());
             return exchange == null
                     ? List.of()
-                    : exchange.compare(PeerDigest.of(differs.topic(), differs.digest()), differs.state());
+                    : exchange.compare(PeerDigest.of(differs.topic(), differs.digest()), new StateSum(differs.state()));
         }
 
         /** The peer has sent its complete digest, with hashes in place of origins. */
@@ -149,7 +150,7 @@ public final class ExchangeInitiator {
             }
             HashedOrigins origins = new HashedOrigins(listed.key(), exchange.topic.replica());
             PeerDigest digest = new HashedDigest(exchange.topic.name(), listed.key(), origins, listed.held());
-            return exchange.compare(digest, listed.state());
+            return exchange.compare(digest, new StateSum(listed.state()));
         }
 
         /** The peer has sent the first symbols of a sketch of its digest. */
@@ -222,8 +223,9 @@ public final class ExchangeInitiator {
         public List<DigestRequest> diverged(DigestResponse.Diverged diverged) {
             OpenTopic topic = topics.findForPeer(peer, diverged.topic());
             if (topic != null) {
-                repairs.onDigest(sync, topic, topic.replica().digest(), diverged.state());
-                if (diverged.state() == 0) {
+                StateSum stateSum = new StateSum(diverged.state());
+                repairs.onDigest(sync, topic, topic.replica().digest(), stateSum);
+                if (stateSum.isWithheld()) {
                     rounds.onPeerFull(topic);
                 }
             }
@@ -279,16 +281,11 @@ public final class ExchangeInitiator {
             return topic.mode().pushes() && !comparison.isInitialSync();
         }
 
-        /**
-         * Pushes the entries that the peer lacks, and requests those that this node lacks.
-         *
-         * @param stateSum the lower half of the checksum of the peer's entries, for the detection of divergence; 0 if
-         *     the peer has refused entries
-         */
-        List<DigestRequest> compare(PeerDigest digest, int stateSum) {
+        /** Pushes the entries that the peer lacks, and requests those that this node lacks. */
+        List<DigestRequest> compare(PeerDigest digest, StateSum stateSum) {
             Digest theirs = digest.identifiedPart();
             reportDigest(digest, theirs, stateSum);
-            Comparison.Plan plan = comparison.plan(theirs, digest.size(), /* isPeerFull= */ stateSum == 0);
+            Comparison.Plan plan = comparison.plan(theirs, digest.size(), /* isPeerFull= */ stateSum.isWithheld());
             if (plan instanceof Comparison.Transfer transfer) {
                 push(transfer);
                 return request(transfer, digest, theirs);
@@ -301,16 +298,16 @@ public final class ExchangeInitiator {
         }
 
         /** Passes the digest to the other parts that learn from it. */
-        private void reportDigest(PeerDigest digest, Digest theirs, int stateSum) {
+        private void reportDigest(PeerDigest digest, Digest theirs, StateSum stateSum) {
             topic.onDigestOf(sync.peer(), theirs);
-            if (stateSum == 0 && digest.size() > 0 && comparison.mayPull()) {
+            if (stateSum.isWithheld() && digest.size() > 0 && comparison.mayPull()) {
                 rounds.onPeerFull(topic);
             }
             boolean areAllOriginsNamed = digest.size() == theirs.watermarks().size();
             if (areAllOriginsNamed) {
                 repairs.onDigest(sync, topic, theirs, stateSum);
             }
-            if (areAllOriginsNamed && context.isObserver() && (stateSum != 0 || theirs.isEmpty())) {
+            if (areAllOriginsNamed && context.isObserver() && (!stateSum.isWithheld() || theirs.isEmpty())) {
                 follow(theirs);
             }
         }

@@ -32,6 +32,7 @@ import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.StateReader;
 import io.fluxgossip.protocol.table.VersionFilter;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
@@ -287,8 +288,7 @@ public final class ExchangeResponder {
         @Override
         public Optional<DigestResponse> full(DigestRequest.Full full) {
             if (sync != null) {
-                boolean hasStateSum = full.state() != 0 || full.digest().isEmpty();
-                repairs.onDigest(sync, topic, full.digest(), hasStateSum ? OpenTopic.comparable(full.state()) : 0);
+                repairs.onDigest(sync, topic, full.digest(), StateSum.of(full));
             }
             Digest ahead = replica.originsAhead(full.digest());
             Digest behind = replica.originsBehind(full.digest())
@@ -366,7 +366,7 @@ public final class ExchangeResponder {
                     listing.topic(),
                     listing.key(),
                     origins.hashedWatermarks(replica.digest()),
-                    topic.comparableState()));
+                    topic.stateSum().wire()));
         }
 
         /** The peer repairs a divergence: it requests single writes by version, and offers others. */
@@ -403,14 +403,14 @@ public final class ExchangeResponder {
         /** Responds that the digests are equal although the entries are not. */
         private Optional<DigestResponse> diverged() {
             return Optional.of(new DigestResponse.Diverged(
-                    topic.name(), topic.comparableState(), topic.room().occupancyIfFull()));
+                    topic.name(), topic.stateSum().wire(), topic.room().occupancyIfFull()));
         }
 
         private Optional<DigestResponse> wholeDigest() {
             return Optional.of(new DigestResponse.Differs(
                     topic.name(),
                     replica.digest(),
-                    topic.comparableState(),
+                    topic.stateSum().wire(),
                     topic.room().occupancyIfFull()));
         }
 

@@ -113,7 +113,7 @@ public final class Receiver {
         @Override
         public List<DigestRequest> indirectAck(Message.IndirectAck indirectAck) {
             membership.onIndirectAck(peer, indirectAck.target());
-            if (sync != null && indirectAck.target().equals(peer)) {
+            if (sync != null && SignOfLife.is(indirectAck, peer)) {
                 sync.link().onSignOfLife(context.nowMillis());
             }
             return List.of();

@@ -46,7 +46,11 @@ final class SketchOffers {
         List<CodedSymbol> symbols = isPeerEmpty ? List.of() : sketch(topic, key).next(FIRST_SYMBOLS);
         memory.putOffer(topic.name(), new SketchOffer(key, digestHash(topic)));
         return new DigestResponse.Sketched(
-                topic.name(), key, topic.replica().histories().size(), symbols, topic.comparableState());
+                topic.name(),
+                key,
+                topic.replica().histories().size(),
+                symbols,
+                topic.stateSum().wire());
     }
 
     /**

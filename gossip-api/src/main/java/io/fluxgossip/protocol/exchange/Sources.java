@@ -240,7 +240,7 @@ public final class Sources {
         long silentMillis = context.nowMillis()
                 - Math.max(inflow.startMillis, sync.link().pushes().sentMillis());
         if (silentMillis >= context.config().detection().timeout().toMillis() / 2) {
-            outbox.send(sync.peer(), new Message.IndirectAck(context.self()));
+            outbox.send(sync.peer(), SignOfLife.of(context.self()));
         }
     }
 

@@ -194,7 +194,10 @@ public sealed interface Message {
         }
     }
 
-    /** Reports that the target of a {@link PingReq} has just answered the sender. */
+    /**
+     * Reports that the target of a {@link PingReq} has just answered the sender. With the sender as its target, it is a
+     * sign of life: parts of a long message are arriving there.
+     */
     record IndirectAck(NodeId target) implements Notice {
         public IndirectAck {
             Objects.requireNonNull(target, "target");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a call of the node waits for. The core reports {@link Effect.Progress} when the call has an outcome or is late,
  * until the node cancels the call.
  *
- * @param topic the topic, which need not be open yet; the built-in one for goals that concern no single topic
+ * @param topic the topic, which need not be open yet
  * @param lateAfterMillis the time after which progress is reported as late, and again at that interval
  * @param reportsEachChange whether each change of a receipt is reported as well
  */
@@ -53,12 +53,17 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
 
     /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */
     public static Goal handover(@Nullable String topic, long idleMillis) {
-        return new Goal(Rights.MODES, (machines, wait, open) -> machines.handover(wait, topic, idleMillis));
+        return ofNode((machines, wait, open) -> machines.handover(wait, topic, idleMillis));
     }
 
     /** A goal that is never met, so that it is only reported as late. */
     public static Goal pause(long millis) {
-        return new Goal(Rights.MODES, (machines, wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
+        return ofNode((machines, wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
+    }
+
+    /** A goal that concerns no single topic is filed under the built-in one, which is always open. */
+    private static Goal ofNode(Wait.Plan plan) {
+        return new Goal(Rights.MODES, plan);
     }
 
     public Goal lateAfter(long millis) {

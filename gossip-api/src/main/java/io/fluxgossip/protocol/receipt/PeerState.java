@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Occupancy;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param askedMillis when the exchange began
  * @param digest the digest of the peer; null if the peer holds the state that this node had at {@code askedMillis}, or
  *     has not opened the topic; empty if the states have diverged
- * @param state the lower half of the sum of the peer's state that belongs to the digest; 0 if it is unknown
+ * @param stateSum the sum that came with the digest; null if none did
  * @param occupancy how much the peer holds, if it reports that it has refused entries
  * @param isDiverged whether the digests are equal and the entries are not
  */
@@ -28,7 +28,7 @@ record PeerState(
         long askedMillis,
         DigestRequest request,
         @Nullable Digest digest,
-        int state,
+        @Nullable StateSum stateSum,
         @Nullable Occupancy occupancy,
         boolean isDiverged) {
 
@@ -38,7 +38,7 @@ record PeerState(
         requests.stream()
                 .filter(DigestRequest::isOfAll)
                 .forEach(request ->
-                        states.put(request.topic(), new PeerState(askedMillis, request, null, 0, null, false)));
+                        states.put(request.topic(), new PeerState(askedMillis, request, null, null, null, false)));
         answer.responses()
                 .forEach(
                         response -> states.computeIfPresent(response.topic(), (topic, equal) -> equal.after(response)));
@@ -47,10 +47,11 @@ record PeerState(
 
     private @Nullable PeerState after(DigestResponse response) {
         if (response instanceof DigestResponse.Differs differs) {
-            return new PeerState(askedMillis, request, differs.digest(), differs.state(), differs.occupancy(), false);
+            return new PeerState(
+                    askedMillis, request, differs.digest(), new StateSum(differs.state()), differs.occupancy(), false);
         }
         if (response instanceof DigestResponse.Diverged diverged) {
-            return new PeerState(askedMillis, request, Digest.EMPTY, 0, diverged.occupancy(), true);
+            return new PeerState(askedMillis, request, Digest.EMPTY, null, diverged.occupancy(), true);
         }
         return response instanceof DigestResponse.Equal ? this : null;
     }
@@ -77,7 +78,8 @@ record PeerState(
         if (occupancy != null) {
             return !replica.capacity().allows(occupancy);
         }
-        return state != 0
+        return stateSum != null
+                && !stateSum.isWithheld()
                 && !digest.where((origin, watermark) -> replica.watermark(origin) < watermark)
                         .isEmpty();
     }
@@ -88,7 +90,7 @@ record PeerState(
     boolean isProvenBy(Replica replica) {
         return digest == null
                 || replica.expectedPeerState().expectedSum(digest).stream()
-                        .anyMatch(sum -> OpenTopic.comparable(sum) == state);
+                        .anyMatch(sum -> StateSum.of(sum).equals(stateSum));
     }
 
     /** Receives the state of a peer's topic. */

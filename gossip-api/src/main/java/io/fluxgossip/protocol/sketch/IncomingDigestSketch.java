@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.util.List;
 import java.util.NavigableMap;
 
@@ -27,7 +28,7 @@ public final class IncomingDigestSketch {
     private final String topic;
     private final boolean initialSync;
     private final SketchKey key;
-    private final int peerStateSum;
+    private final StateSum peerStateSum;
     private final int maxSymbols;
     private final HashedOrigins origins;
     private final Digest localDigest;
@@ -46,7 +47,7 @@ public final class IncomingDigestSketch {
         this.topic = answer.topic();
         this.initialSync = initialSync;
         this.key = answer.key();
-        this.peerStateSum = answer.state();
+        this.peerStateSum = new StateSum(answer.state());
         this.maxSymbols = maxSymbols;
         this.origins = new HashedOrigins(key, replica);
         this.localDigest = replica.digest();
@@ -84,7 +85,7 @@ public final class IncomingDigestSketch {
     /**
      * Returns the checksum of the peer's entries that was sent with the sketch, as in {@link DigestResponse.Differs}.
      */
-    public int peerStateSum() {
+    public StateSum peerStateSum() {
         return peerStateSum;
     }
 

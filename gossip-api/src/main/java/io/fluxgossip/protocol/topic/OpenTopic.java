@@ -525,18 +525,11 @@ public final class OpenTopic {
         return new DigestRequest.Compare(name(), replica.fingerprint(), /* outright= */ true, agreement.viewToSend());
     }
 
-    /**
-     * Returns the lower 32 bits of the hash of the state, which peers compare to detect a divergence. Returns 0,
-     * meaning "do not compare", if this node lacks a write that it has refused.
-     */
-    public int comparableState() {
-        return replica.hasRefusedWrites() ? 0 : comparable(replica.fingerprint().state());
-    }
-
-    /** Returns the lower 32 bits of a hash, or 1 if those are 0, since 0 means "do not compare". */
-    public static int comparable(long state) {
-        int lowerBits = (int) state;
-        return lowerBits == 0 ? 1 : lowerBits;
+    /** Returns the sum that peers compare to detect a divergence. */
+    public StateSum stateSum() {
+        return replica.hasRefusedWrites()
+                ? StateSum.WITHHELD
+                : StateSum.of(replica.fingerprint().state());
     }
 
     /** Returns the fingerprint, with 0 as the hash of the state if this node lacks a write that it has refused. */

@@ -23,7 +23,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -278,7 +278,7 @@ class RepairsTest {
     void peerThatOnlyLagsTriggersNoComparison() {
         receive(link.cores.coreA, 0, 9, entry("k", Bytes.EMPTY, 5));
         receive(link.cores.coreB, 0, 9, entry("k", Bytes.EMPTY, 5));
-        int state = OpenTopic.comparable(replica(link.cores.coreB).fingerprint().state());
+        int state = StateSum.of(replica(link.cores.coreB).fingerprint().state()).wire();
         assertThat(comparisons(Digest.of(GONE, 9), state)).isEmpty();
     }
 

@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.message.Summary;
-import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.StateSum;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,12 +38,12 @@ class PeerStateTest {
     void differsResponseYieldsThePeersDigest() {
         Digest digest = Digest.of(cores.a, written);
         assertThat(stateOf(new DigestResponse.Differs(TOPIC, digest, 0)))
-                .containsExactly(Map.entry(TOPIC, new PeerState(1, request, digest, 0, null, false)));
+                .containsExactly(Map.entry(TOPIC, new PeerState(1, request, digest, StateSum.WITHHELD, null, false)));
     }
 
     @Test
     void equalOrMissingResponseMeansPeerHoldsTheComparedState() {
-        Map<String, PeerState> same = Map.of(TOPIC, new PeerState(1, request, null, 0, null, false));
+        Map<String, PeerState> same = Map.of(TOPIC, new PeerState(1, request, null, null, null, false));
         assertThat(stateOf()).isEqualTo(same);
         assertThat(stateOf(new DigestResponse.Equal(TOPIC, 1, AgreementView.NONE)))
                 .isEqualTo(same);
@@ -75,7 +75,7 @@ class PeerStateTest {
         Message.Answer answer =
                 cores.coreB.answer(TwoCores.NOW, cores.a, exchange).answer();
         assertThat(PeerState.byTopic(1, List.of(request), answer))
-                .containsExactly(Map.entry(
-                        TOPIC, new PeerState(1, request, Digest.EMPTY, OpenTopic.comparable(0), null, false)));
+                .containsExactly(
+                        Map.entry(TOPIC, new PeerState(1, request, Digest.EMPTY, StateSum.of(0), null, false)));
     }
 }
