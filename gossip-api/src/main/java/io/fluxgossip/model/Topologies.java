@@ -1,5 +1,6 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.access.Access;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -133,6 +134,10 @@ final class Topologies {
      * are Hamiltonian</i>, 1994).
      */
     record RandomRegular(int degree) implements Topology {
+
+        static {
+            Access.register(RandomRegular.class, RandomRegular::degree);
+        }
 
         @Override
         public boolean connectsAll() {

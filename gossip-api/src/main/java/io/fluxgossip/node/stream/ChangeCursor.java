@@ -260,7 +260,10 @@ final class ChangeCursor<K extends Comparable<K>, V> {
         synchronized (this) {
             if (phase == Phase.FOLLOWING) {
                 seen = emitted.applyTo(atPosition);
-                covered--; // It may have reached the end, which stays where it is while no change is logged.
+                // A log without cursors records no changes, so its end does not move. If this cursor has reached that
+                // end,
+                // hasCovered() would stay true whatever is written. One step back forces a comparison with the store.
+                covered--;
 
                 detach();
             }

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.broadcast;
 
+import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination.Tree;
 import io.fluxgossip.model.Entry;
@@ -408,9 +409,8 @@ final class PushTree extends Strategy {
         return HashRings.neighbours(context.self(), membersOnRings, degree);
     }
 
-    /** Returns the degree of {@link Topology#randomRegular}, which only its name shows; 0 for any other topology. */
+    /** Returns the degree of a {@link Topology#randomRegular}; 0 for any other topology. */
     private static int randomDegree(Topology overlay) {
-        boolean isRandom = Topology.randomRegular(2).getClass().isInstance(overlay);
-        return isRandom ? Integer.parseInt(overlay.toString().substring("random".length())) : 0;
+        return Access.partsIfRegistered(overlay, Integer.class).orElse(0);
     }
 }

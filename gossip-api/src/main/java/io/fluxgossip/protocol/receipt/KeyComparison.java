@@ -62,9 +62,17 @@ final class KeyComparison {
     static long encodeReplicaId(ConfirmableState state) {
         long id = state.writer().generation();
         for (NodeId owner : state.dueOwners()) {
-            id += 1 + (char) Hashing.hash(owner);
+            id += termOf(owner);
         }
         return id;
+    }
+
+    /**
+     * Returns a number from 1 to 65,536: never 0, so that each owner changes the id, and small, so that the id stays
+     * short.
+     */
+    private static int termOf(NodeId owner) {
+        return 1 + (int) (Hashing.hash(owner) & 0xFFFF);
     }
 
     private static long saltOfDropped(ConfirmableState state) {

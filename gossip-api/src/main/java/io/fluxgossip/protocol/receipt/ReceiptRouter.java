@@ -132,7 +132,8 @@ final class ReceiptRouter {
         /** Retries use both routes, since either may be broken without this node knowing. */
         void send() {
             boolean triesOtherRoute = (attempts + 1) % ATTEMPTS_PER_CYCLE == 0;
-            List<NodeId> relays = prefersDirect == triesOtherRoute ? relaysTo(member, topic) : List.of();
+            boolean isDirect = triesOtherRoute ? !prefersDirect : prefersDirect;
+            List<NodeId> relays = isDirect ? List.of() : relaysTo(member, topic);
             NodeId peer = relays.isEmpty() ? member : relays.get(attempts / ATTEMPTS_PER_CYCLE % relays.size());
             onSentTo(peer);
             outbox.send(peer, peer.equals(member) ? request : request.routed(request.number(), member));

@@ -456,11 +456,9 @@ final class StateInquiries {
             if (proof.isAwaitingArrivals() && transfer.isReceiving(topic)) {
                 waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
             }
-            if (isLineBusy()
-                    && context.nowMillis() - sentMillis
-                            < (question != null && receipt() == Receipt.NO_ANSWER
-                                    ? BUSY_ANSWER_MILLIS
-                                    : BUSY_RETRY_MILLIS)) {
+            boolean isUnanswered = question != null && receipt() == Receipt.NO_ANSWER;
+            long patienceMillis = isUnanswered ? BUSY_ANSWER_MILLIS : BUSY_RETRY_MILLIS;
+            if (isLineBusy() && context.nowMillis() - sentMillis < patienceMillis) {
                 scheduleRetry(0);
                 return;
             }
