@@ -152,7 +152,9 @@ public final class PushScheduler {
      * Chooses the peers of a topic again. Those that take the place of a lost recipient may lack the updates that were
      * meant for it, so this node compares the topic with them.
      *
-     * @param isExpected whether the node was not counted on anyway, as most of those are that a survey asks
+     * @param isLoss whether a member has turned out to lack the topic
+     * @param isExpected whether this node has already assumed so. A survey among many members brings such reports one
+     *     after the other, and the peers are chosen again only when few members are left to ask
      */
     public void onHoldersChanged(OpenTopic topic, boolean isLoss, boolean isExpected) {
         strategyOf(topic).onMembersChanged();

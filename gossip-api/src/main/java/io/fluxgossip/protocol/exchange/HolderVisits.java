@@ -91,7 +91,10 @@ final class HolderVisits {
         return plan;
     }
 
-    /** A node to which no visit brings updates has to fetch them in each round. */
+    /**
+     * Returns whether a topic needs a visit in each round. That is so for an observer, which no member visits, and if
+     * neither pushes nor the visits of the other holders are sure to bring the updates.
+     */
     private boolean isEager(Visits visits) {
         OpenTopic topic = visits.topic;
         if (context.isObserver()) {

@@ -465,7 +465,8 @@ public final class Sources {
                                 .flatMap(origin -> Stream.ofNullable(extending(new HistoryId(topic.name(), origin)))))
                 .filter(inflow -> !inflow.sync.equals(challenger) && inflow.isTrialDue(context.nowMillis()))
                 .findFirst();
-        // The trial repeats at least one entry that is on its way, which has to be little beside what has arrived.
+        // A trial transfers at least one entry twice. With large entries it waits until the source has delivered about
+        // four times the largest entry, so that the repetition costs a quarter at most.
         if (source.isEmpty()
                 || topic.config().limits().maxEntryBytes()
                         > source.get().measuredBytes() / 4

@@ -322,9 +322,16 @@ final class RunMerge {
         }
 
         /**
-         * Returns whether a purged delete of this value is remembered. If some are not, the absence of the value has to
-         * suffice, unless this node has refused a newer write, which may be the reason for that absence, or the value
-         * has a present owner, since it may have been dropped while that was away.
+         * Returns whether there is evidence that this value was deleted. The proof is a remembered delete that is
+         * newer.
+         *
+         * <p>Only a limited number of purged deletes is remembered. For a value that is older than the forgotten ones,
+         * its absence has to serve as evidence. It does not in two cases, in which the absence has another explanation:
+         *
+         * <ul>
+         * <li>The value has an owner that is present. It may have been dropped while that owner was away.
+         * <li>This node has refused a newer write, which may have displaced the value.
+         * </ul>
          */
         private boolean wasDeleted(Entry entry) {
             Version delete = keyIndex.purgedDeletes().versionOf(entry.key().longHash());
