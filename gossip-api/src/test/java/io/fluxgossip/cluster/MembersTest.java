@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NodeId;
@@ -49,7 +50,7 @@ class MembersTest {
         }
 
         int remembered() {
-            return Objects.requireNonNull(subscription).ownKeyCount();
+            return Internals.ownKeyCount(Objects.requireNonNull(subscription));
         }
     }
 

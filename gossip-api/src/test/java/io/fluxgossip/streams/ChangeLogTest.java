@@ -2,6 +2,7 @@ package io.fluxgossip.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.node.loop.Deliveries;
 import io.fluxgossip.node.loop.Delivery;
@@ -124,7 +125,7 @@ class ChangeLogTest {
         }
 
         boolean hasNoPrivateState() {
-            return subscription != null && subscription.ownKeyCount() == 0;
+            return subscription != null && Internals.ownKeyCount(subscription) == 0;
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Change;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.stream.KeyedSubscription;
@@ -255,7 +256,7 @@ class ChangesTest {
         }
 
         int pending() {
-            return Objects.requireNonNull(subscription).ownKeyCount();
+            return Internals.ownKeyCount(Objects.requireNonNull(subscription));
         }
 
         Mono<Void> done() {

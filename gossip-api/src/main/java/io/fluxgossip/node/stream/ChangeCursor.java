@@ -193,10 +193,6 @@ final class ChangeCursor<K extends Comparable<K>, V> {
         return Objects.equals(change.previous(), change.entry());
     }
 
-    synchronized int ownKeyCount() {
-        return emitted.size();
-    }
-
     void close() {
         synchronized (this) {
             phase = Phase.CLOSED;

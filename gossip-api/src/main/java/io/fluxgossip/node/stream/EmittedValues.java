@@ -96,8 +96,4 @@ final class EmittedValues<K, V> {
         byKey = new HashMap<>();
         covering = new ArrayDeque<>(0);
     }
-
-    int size() {
-        return byKey.size();
-    }
 }

@@ -31,7 +31,7 @@ final class DivergenceChecks {
      *
      * @param stateSum the lower half of the checksum of the entries that the peer held at that time
      */
-    record PeerState(Digest digest, StateSum stateSum) {}
+    record ReportedState(Digest digest, StateSum stateSum) {}
 
     /** The detection and the repair for one topic. */
     final class Check {
@@ -40,7 +40,7 @@ final class DivergenceChecks {
         private static final int MAX_REQUESTS = 64;
 
         /** The peer's last digest, until this node covers it and can check its sum; otherwise null. */
-        private @Nullable PeerState pending;
+        private @Nullable ReportedState pending;
 
         private int lastDifference;
 
@@ -57,11 +57,11 @@ final class DivergenceChecks {
         private final Deque<DigestRequest.Writes> requests = new ArrayDeque<>();
 
         @Nullable
-        PeerState pending() {
+        ReportedState pending() {
             return pending;
         }
 
-        void setPending(@Nullable PeerState pending) {
+        void setPending(@Nullable ReportedState pending) {
             this.pending = pending;
         }
 

@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.exchange.DivergenceChecks.Check;
-import io.fluxgossip.protocol.exchange.DivergenceChecks.PeerState;
+import io.fluxgossip.protocol.exchange.DivergenceChecks.ReportedState;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.HashedVersion;
@@ -65,7 +65,7 @@ public final class DivergenceRepairs {
         boolean isComparable = !stateSum.isWithheld()
                 && !topic.replica().hasUntrackedRefusals()
                 && !topic.holders().observers().contains(sync.peer());
-        check.setPending(isComparable ? new PeerState(digest, stateSum) : null);
+        check.setPending(isComparable ? new ReportedState(digest, stateSum) : null);
         checkPending(sync, topic, check);
     }
 
@@ -78,7 +78,7 @@ public final class DivergenceRepairs {
     }
 
     private void checkPending(PeerSync sync, OpenTopic topic, Check check) {
-        PeerState pending = check.pending();
+        ReportedState pending = check.pending();
         if (pending == null || !topic.replica().expectedPeerState().covers(pending.digest())) {
             return;
         }

@@ -40,7 +40,7 @@ public final class RunApplier {
     private final HybridClock clock;
     private final Membership membership;
     private final PushScheduler pushScheduler;
-    private final PeerSyncs pulls;
+    private final PeerSyncs syncs;
 
     /** Updates of the built-in topic of modes, until {@link #takeModeUpdates} removes them. */
     private final SmallList<Update> modeUpdates = new SmallList<>();
@@ -60,12 +60,12 @@ public final class RunApplier {
             HybridClock clock,
             Membership membership,
             PushScheduler pushScheduler,
-            PeerSyncs pulls) {
+            PeerSyncs syncs) {
         this.context = context;
         this.clock = clock;
         this.membership = membership;
         this.pushScheduler = pushScheduler;
-        this.pulls = pulls;
+        this.syncs = syncs;
     }
 
     /** Removes and returns the changes of the built-in topic. */
@@ -136,7 +136,7 @@ public final class RunApplier {
                 reportRefusal(peer, topic, run, outcome);
             } else if (outcome.hasGap() && coverage != Coverage.MAY_HAVE_GAPS) {
                 context.count(Counter.GAPS, 1);
-                pulls.pullMissing(peer, topic, run.origin(), run.after());
+                syncs.pullMissing(peer, topic, run.origin(), run.after());
             }
         }
         reportUpdates(topic, updates);
@@ -157,7 +157,7 @@ public final class RunApplier {
                         run.entries().isEmpty()
                                 ? run.upTo()
                                 : run.entries().get(0).timestamp());
-        if (!topic.switches().requestsMissing() || !(isOld || pulls.sources().isAnyConnectionBusy())) {
+        if (!topic.switches().requestsMissing() || !(isOld || syncs.sources().isAnyConnectionBusy())) {
             return false;
         }
         return outcome.watermarkBefore() == 0

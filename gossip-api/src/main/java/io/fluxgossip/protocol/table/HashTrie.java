@@ -51,11 +51,6 @@ public final class HashTrie<K extends Comparable<K>, V> {
         return root.size();
     }
 
-    /** Returns whether both maps share their whole tree, so that they are equal and take the memory of one. */
-    public boolean sharesRootWith(HashTrie<K, V> other) {
-        return root == other.root;
-    }
-
     /** Returns the value of a key; null if there is none. */
     @Nullable
     public V get(K key) {

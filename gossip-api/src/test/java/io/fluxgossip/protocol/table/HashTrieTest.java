@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Internals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -137,7 +138,7 @@ class HashTrieTest {
             for (Key key : toTake) {
                 one = one.withValueFrom(other, key);
             }
-            assertThat(one.sharesRootWith(other)).isTrue();
+            assertThat(Internals.field(one, "root")).isSameAs(Internals.field(other, "root"));
         });
     }
 }
