@@ -205,8 +205,8 @@ public final class ExchangeInitiator {
             if (topic == null) {
                 return List.of();
             }
-            sources.onAnswer(sync, topic.name(), response.delta());
-            if (sources.endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
+            sources.contest().onAnswer(sync, topic.name(), response.delta());
+            if (sources.contest().endTrialInFavourOfSource(sync, topic.name(), response.delta())) {
                 return List.of();
             }
             runs.applyRequested(topic, response.delta(), Coverage.FETCHED, sync.peer());
@@ -447,7 +447,7 @@ public final class ExchangeInitiator {
         List<Run> duplicates = runs.applyRequested(topic, piece.delta(), Coverage.FETCHED, sync.peer());
         runs.applyRequested(topic, piece.beyondGaps(), Coverage.MAY_HAVE_GAPS, sync.peer());
 
-        sources.onPiece(sync, piece);
+        sources.contest().onPiece(sync, piece);
         boolean isRepeated = !duplicates.isEmpty()
                 && duplicates.size() == piece.delta().runs().size();
         int repeatedPieces = sync.streams().onPiece(topic.name(), isRepeated);

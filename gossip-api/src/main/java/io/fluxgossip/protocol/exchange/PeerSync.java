@@ -68,9 +68,6 @@ public final class PeerSync implements Conversation {
     private long lastRoundTripMillis;
     private long shortestRoundTripMillis = Long.MAX_VALUE;
 
-    /** The last answer with bulk, if it took noticeably long. */
-    private Sources.@Nullable Delivery slowDelivery;
-
     /** The requests of the last exchange, until its answer arrives. */
     private List<DigestRequest> requests = List.of();
 
@@ -248,14 +245,6 @@ public final class PeerSync implements Conversation {
     /** Returns how much longer the last answer has taken than the quickest one without entries, if there was one. */
     long transferMillis() {
         return lastRoundTripMillis - (shortestRoundTripMillis == Long.MAX_VALUE ? 0 : shortestRoundTripMillis);
-    }
-
-    Sources.@Nullable Delivery slowDelivery() {
-        return slowDelivery;
-    }
-
-    void setSlowDelivery(Sources.@Nullable Delivery delivery) {
-        slowDelivery = delivery;
     }
 
     /** Returns whether the answer to the last exchange may contain entries. */

@@ -129,7 +129,7 @@ public final class PeerSyncs implements PullRequests {
         if (link != null) {
             link.onReceived(context.nowMillis());
             links.markUsed(link);
-            sources.onPart(PeerSync.of(link));
+            sources.inflows().onPart(PeerSync.of(link));
         }
     }
 

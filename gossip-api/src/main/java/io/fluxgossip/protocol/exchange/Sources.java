@@ -4,9 +4,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
-import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.context.RttEstimator;
-import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.Outbox;
@@ -19,11 +17,9 @@ import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.topic.OpenTopic;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,44 +34,19 @@ import org.jspecify.annotations.Nullable;
  *       query, which it answers after its waiting pushes. What is still missing then is lost, and is requested.
  * </ul>
  *
- * <p>A source counts only while bytes arrive from it. One that has been busy for seconds is compared with another peer
- * by one request, the <i>trial</i>, and is given up if it is much slower. That is never so if the bottleneck is this
- * node's own line. A peer whose answers are much slower than those of others is not used to pass their histories on.
+ * <p>A source counts only while bytes arrive from it. One that is much slower than another is given up; see {@link
+ * SourceContest}.
  */
 public final class Sources {
-
-    /** Time without bytes, in addition to a round trip, after which a connection is no longer busy. */
-    private static final long PAUSE_MILLIS = 500;
-
-    private static final long MAX_PAUSE_MILLIS = 2_000;
 
     /** Time without bytes, in addition to a round trip, after which another peer may take over a stream. */
     private static final long STALL_MILLIS = 1_000;
 
-    /** A source is avoided if another one is this many times as fast. */
-    private static final int MUCH_FASTER = 4;
-
-    /** An answer that takes less time than this, beyond the round trip, never shows that a peer is slow. */
-    static final long NOTICEABLE_MILLIS = 50;
-
-    /** Duration of a fetch from which the next one would overlap it, so that even an origin is spared. */
-    private static final long CONGESTED_MILLIS = 750;
-
-    /** Time for which a peer is remembered as slow. */
-    private static final long SLOW_PEER_MILLIS = 60_000;
-
-    /** Time for which a history that a fast peer has delivered is expected from fast peers. */
-    private static final long FAST_PEERS_MILLIS = 5_000;
-
-    private static final int MAX_DELIVERIES = 256;
-
-    /** If more connections are busy, the bottleneck is this node's own line, to which a trial would only add. */
-    private static final int MAX_INFLOWS_FOR_TRIAL = 2;
-
     private final CoreContext context;
     private final KnownNodes nodes;
     private final Outbox outbox;
-    private final RttEstimator roundTrips;
+    private final Inflows inflows;
+    private final SourceContest contest;
 
     /** The peer from which each topic is being fetched. */
     private final Map<String, PeerSync> fetched = new HashMap<>();
@@ -83,29 +54,20 @@ public final class Sources {
     /** The peers whose exchanges in progress request entries. */
     private final Set<PeerSync> asked = new SparseSet<>();
 
-    /** The inflows, including those that have ended since they were last read. */
-    private final Map<NodeId, Inflow> inflows = new SparseMap<>();
-
-    private @Nullable Trial trial;
-
-    /** The last answer with bulk that has brought each of the most recent histories. */
-    private final Map<HistoryId, Delivery> deliveries = new RecentMap<>(MAX_DELIVERIES);
-
-    /**
-     * An answer with bulk: its speed in bytes per millisecond, and the time until which that counts.
-     *
-     * @param isCongested whether the answer, or the stream after it, has taken {@link #CONGESTED_MILLIS} or longer
-     */
-    record Delivery(double speed, boolean isCongested, long untilMillis) {}
-
-    /** A comparison of the present source with another peer. */
-    private record Trial(Inflow source, double speedOfSource, PeerSync challenger, String topic, long startMillis) {}
-
     public Sources(CoreContext context, KnownNodes nodes, Outbox outbox, RttEstimator roundTrips) {
         this.context = context;
         this.nodes = nodes;
         this.outbox = outbox;
-        this.roundTrips = roundTrips;
+        this.inflows = new Inflows(context, outbox, roundTrips);
+        this.contest = new SourceContest(context, inflows);
+    }
+
+    Inflows inflows() {
+        return inflows;
+    }
+
+    SourceContest contest() {
+        return contest;
     }
 
     // Fetched topics
@@ -135,10 +97,10 @@ public final class Sources {
     }
 
     private boolean isAdvancing(PeerSync source, String topic, long patienceMillis) {
-        Inflow inflow = inflowOf(source);
+        Inflow inflow = inflows.of(source);
         return inflow == null
                 ? !source.streams().hasStalled(topic, patienceMillis)
-                : !inflow.isSlow(context.nowMillis());
+                : inflow.isAdvancing(context.nowMillis());
     }
 
     boolean isSource(String topic, PeerSync sync) {
@@ -201,122 +163,24 @@ public final class Sources {
 
     /** Returns whether the answer of a peer is arriving, or is not late yet. */
     boolean isAnswerExpected(PeerSync sync) {
-        Inflow inflow = inflowOf(sync);
+        Inflow inflow = inflows.of(sync);
         return sync.isAwaitingAnswer()
                 && (inflow == null
                         ? sync.roundTripMillis() < sync.usualAnswerMillis()
-                        : !inflow.isSlow(context.nowMillis()));
+                        : inflow.isAdvancing(context.nowMillis()));
     }
 
-    // Busy connections
-
-    private Collection<Inflow> inflows() {
-        if (inflows.isEmpty()) {
-            return List.of();
-        }
-        long endedMillis = context.nowMillis() - Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS + roundTrips.timeoutMillis());
-        inflows.values().removeIf(inflow -> inflow.activeMillis() <= endedMillis);
-        return inflows.values();
-    }
-
-    private @Nullable Inflow inflowOf(PeerSync sync) {
-        return inflows().isEmpty() ? null : inflows.get(sync.peer());
-    }
-
-    private Inflow busy(PeerSync sync) {
-        Inflow inflow = inflowOf(sync);
-        if (inflow == null) {
-            inflow = new Inflow(sync, context.nowMillis());
-            inflows.put(sync.peer(), inflow);
-        }
-        return inflow;
-    }
-
-    /** Records a part of a message. The sender's probes wait behind that message, so it is sent signs of life. */
-    void onPart(PeerSync sync) {
-        Inflow inflow = busy(sync);
-        inflow.onPart(context.nowMillis());
-        sync.streams().onPart();
-        long silentMillis = context.nowMillis()
-                - Math.max(inflow.startMillis, sync.link().pushes().sentMillis());
-        if (silentMillis >= context.config().detection().timeout().toMillis() / 2) {
-            outbox.send(sync.peer(), SignOfLife.of(context.self()));
-        }
-    }
-
-    /** Records received entries, and returns the inflow of their connection if that is busy. */
-    private @Nullable Inflow onEntries(PeerSync sync, String topic, Delta delta, int bytes, boolean isPush) {
-        Inflow inflow = inflowOf(sync);
-        if (inflow != null) {
-            inflow.onEntries(topic, delta, bytes, isPush, context.nowMillis());
-        }
-        return inflow;
-    }
-
-    void onPiece(PeerSync sync, Message.State piece) {
-        onEntries(sync, piece.topic(), piece.delta(), WireSize.state(piece), /* isPush= */ false);
-        Delivery slow = sync.slowDelivery();
-        long startMillis = context.nowMillis() - CONGESTED_MILLIS;
-        if (slow != null && sync.streams().topicsStreamedSince(startMillis).anyMatch(piece.topic()::equals)) {
-            sync.setSlowDelivery(new Delivery(slow.speed, /* isCongested= */ true, slow.untilMillis));
-        }
-    }
-
-    /** Records the entries of an answer. Bulk shows how fast the peer is. */
-    void onAnswer(PeerSync sync, String topic, Delta delta) {
-        int bytes = WireSize.delta(delta);
-        Inflow inflow = onEntries(sync, topic, delta, bytes, /* isPush= */ false);
-        if (bytes < PushQueue.BULK_BYTES) {
-            return;
-        }
-        long now = context.nowMillis();
-        double speed = (double) bytes / Math.max(1, sync.transferMillis());
-        // An answer that was late, and then arrived at once, has waited for a process and not for the line.
-        boolean isSlow = inflow != null
-                && Math.min(sync.transferMillis(), inflow.arrivalMillisSince(sync.sentMillis(), now))
-                        >= NOTICEABLE_MILLIS;
-        boolean isCongested = isSlow && sync.transferMillis() >= CONGESTED_MILLIS;
-        sync.setSlowDelivery(isSlow ? new Delivery(speed, isCongested, now + SLOW_PEER_MILLIS) : null);
-        for (Run run : delta.runs()) {
-            HistoryId history = new HistoryId(topic, run.origin());
-            Delivery previous = deliveries.get(history);
-            boolean needsNoTrial = sync.slowDelivery() != null
-                    && previous != null
-                    && previous.speed > MUCH_FASTER * MUCH_FASTER * speed;
-            if (needsNoTrial && !sync.peer().equals(run.origin().life())) {
-                busy(sync).onTrialLost(now);
-            }
-            if (!hasFasterSource(history, sync)) {
-                deliveries.put(history, new Delivery(speed, isCongested, now + FAST_PEERS_MILLIS));
-            }
-        }
-    }
-
-    /**
-     * Returns whether a much faster peer has just delivered some of a history. That counts against its origin only if
-     * that is congested: one member then goes on fetching from the origin, and the others from that member.
-     */
-    private boolean hasFasterSource(HistoryId history, PeerSync sync) {
-        Delivery slow = sync.slowDelivery();
-        Delivery fast = slow == null ? null : deliveries.get(history);
-        return slow != null
-                && fast != null
-                && context.nowMillis() < Math.min(slow.untilMillis, fast.untilMillis)
-                && fast.speed > MUCH_FASTER * slow.speed
-                && (slow.isCongested || !sync.peer().equals(history.origin().life()));
-    }
+    // Pushes over busy connections
 
     /** Returns whether a request for a history to this peer has to wait. */
     boolean isExpectedOtherwise(HistoryId history, PeerSync sync) {
-        return isBeingFetched(history) || hasFasterSource(history, sync);
+        return isBeingFetched(history) || contest.isMuchSlower(sync.peer(), history);
     }
 
     /** Returns the origins that a stream from this peer is to leave out. */
     List<NodeId> originsFromOthers(String topic, PeerSync sync) {
-        Stream<NodeId> fromFaster = deliveries.keySet().stream()
-                .filter(history -> history.topic().equals(topic) && hasFasterSource(history, sync))
-                .map(HistoryId::origin);
-        return Stream.concat(pushedOrigins(topic).stream(), fromFaster).toList();
+        return Stream.concat(pushedOrigins(topic).stream(), contest.originsOfFasterPeers(topic, sync.peer()))
+                .toList();
     }
 
     /** Records a push before it is applied, and returns whether it repeats bulk that another peer is pushing. */
@@ -325,7 +189,7 @@ public final class Sources {
             return false;
         }
         int bytes = WireSize.delta(delta);
-        Inflow inflow = onEntries(sync, topic.name(), delta, bytes, /* isPush= */ true);
+        Inflow inflow = inflows.onEntries(sync, topic.name(), delta, bytes, /* isPush= */ true);
         if (inflow == null || !nodes.capabilitiesOf(sync.peer()).offers()) {
             return false;
         }
@@ -333,9 +197,9 @@ public final class Sources {
         for (Run run : delta.runs()) {
             HistoryId history = new HistoryId(topic.name(), run.origin());
             long known = topic.replica().knownUpTo(run.origin());
-            inflow.onPushOf(history, /* leavesGap= */ run.after() > known);
+            inflow.backlog.onPushOf(history, /* leavesGap= */ run.after() > known);
             if (run.after() == known) {
-                inflow.pushed.add(history);
+                inflow.backlog.pushed.add(history);
             } else if (run.after() < known && bytes >= PushQueue.BULK_BYTES) {
                 isSecondSource |= onRepeatedBulk(inflow, topic, history);
             }
@@ -346,10 +210,10 @@ public final class Sources {
     /** Tells the sender how far it can skip. A stream yields to it, since pushes cannot be cancelled. */
     private boolean onRepeatedBulk(Inflow inflow, OpenTopic topic, HistoryId history) {
         query(inflow, history);
-        if (inflow.isSlow(context.nowMillis()) || extending(history) != null) {
+        if (!inflow.isAdvancing(context.nowMillis()) || extending(history) != null) {
             return true;
         }
-        inflow.pushed.add(history);
+        inflow.backlog.pushed.add(history);
         PeerSync source = fetched.get(topic.name());
         if (source != null) {
             source.streams().leaveOut(topic, List.of(history.origin()));
@@ -358,23 +222,23 @@ public final class Sources {
     }
 
     private void query(Inflow inflow, HistoryId history) {
-        if (inflow.tryQuery(history, context.nowMillis())) {
+        if (inflow.backlog.tryQuery(history, context.nowMillis())) {
             outbox.announce(inflow.sync.link(), history.topic(), history.origin(), Purpose.QUERY);
         }
     }
 
     /** A peer announces an origin only when no push of it waits. */
     void onAnnouncement(PeerSync sync, Message.Announce announce) {
-        Inflow inflow = inflowOf(sync);
+        Inflow inflow = inflows.of(sync);
         if (inflow != null && announce.purpose() != Purpose.QUERY) {
-            inflow.forget(history -> history.topic().equals(announce.topic())
+            inflow.backlog.forget(history -> history.topic().equals(announce.topic())
                     && announce.held().watermarks().containsKey(history.origin()));
         }
     }
 
     private @Nullable Inflow extending(HistoryId history) {
-        for (Inflow inflow : inflows()) {
-            if (inflow.pushed.contains(history) && !inflow.isSlow(context.nowMillis())) {
+        for (Inflow inflow : inflows.all()) {
+            if (inflow.backlog.pushed.contains(history) && inflow.isAdvancing(context.nowMillis())) {
                 return inflow;
             }
         }
@@ -392,9 +256,9 @@ public final class Sources {
         if (known != null || !topic.mode().pushes()) {
             return known;
         }
-        return inflows().stream()
+        return inflows.all().stream()
                 .filter(inflow ->
-                        inflow.mayPush(new HistoryId(topic.name(), origin)) && !inflow.isSlow(context.nowMillis()))
+                        inflow.mayPush(new HistoryId(topic.name(), origin)) && inflow.isAdvancing(context.nowMillis()))
                 .filter(inflow -> !topic.holders().lacks(inflow.sync.peer())
                         && nodes.capabilitiesOf(inflow.sync.peer()).offers())
                 .findFirst()
@@ -417,9 +281,9 @@ public final class Sources {
 
     /** Returns the origins of a topic whose histories pushes over busy connections are extending. */
     private List<NodeId> pushedOrigins(String topic) {
-        return inflows().stream()
-                .filter(inflow -> !inflow.isSlow(context.nowMillis()))
-                .flatMap(inflow -> inflow.pushed.stream())
+        return inflows.all().stream()
+                .filter(inflow -> inflow.isAdvancing(context.nowMillis()))
+                .flatMap(inflow -> inflow.backlog.pushed.stream())
                 .filter(history -> history.topic().equals(topic))
                 .map(HistoryId::origin)
                 .toList();
@@ -432,89 +296,54 @@ public final class Sources {
     }
 
     boolean isAnyConnectionBusy() {
-        return !inflows().isEmpty();
+        return !inflows.all().isEmpty();
     }
 
     boolean isBusy(PeerSync sync) {
-        return inflowOf(sync) != null;
+        return inflows.of(sync) != null;
     }
 
     boolean isDeliveringOlderThan(String topic, long wallMillis) {
-        return inflows().stream()
+        return inflows.all().stream()
                 .anyMatch(inflow -> inflow.isDeliveringOlderThan(topic, wallMillis, context.nowMillis()));
     }
 
     /** Returns the topics of which a peer has had a backlog of pushes for this node since that time. */
     List<String> topicsBehindSince(PeerSync sync, long millis) {
-        Inflow inflow = inflowOf(sync);
-        return inflow == null ? List.of() : inflow.topicsBehindSince(millis).toList();
+        Inflow inflow = inflows.of(sync);
+        return inflow == null
+                ? List.of()
+                : inflow.backlog.topicsBehindSince(millis).toList();
     }
 
     /**
-     * Begins a trial if the source of these origins is due for one, and returns whether it did. The caller then
-     * requests them from the challenger, whose digest has just arrived.
+     * Begins a trial if a source of these origins is due for one, and returns whether it did; see {@link
+     * SourceContest}.
      */
     boolean tryTrial(OpenTopic topic, Digest behind, PeerSync challenger) {
-        if (inflows.isEmpty() || behind.isEmpty() || inflows().size() > MAX_INFLOWS_FOR_TRIAL) {
-            return false;
-        }
-        PeerSync streaming = fetched.get(topic.name());
-        Optional<Inflow> source = Stream.concat(
-                        Stream.ofNullable(streaming == null ? null : inflowOf(streaming)),
-                        behind.watermarks().keySet().stream()
-                                .flatMap(origin -> Stream.ofNullable(extending(new HistoryId(topic.name(), origin)))))
-                .filter(inflow -> !inflow.sync.equals(challenger) && inflow.isTrialDue(context.nowMillis()))
-                .findFirst();
-        // A trial transfers at least one entry twice. With large entries it waits until the source has delivered about
-        // four times the largest entry, so that the repetition costs a quarter at most.
-        if (source.isEmpty()
-                || topic.config().limits().maxEntryBytes()
-                        > source.get().measuredBytes() / 4
-                                + 2L * context.config().deltaBytes()) {
-            return false;
-        }
-        trial = new Trial(
-                source.get(),
-                source.get().beginTrial(context.nowMillis()),
-                challenger,
-                topic.name(),
-                context.nowMillis());
-        return true;
+        return !behind.isEmpty() && contest.tryTrial(topic, () -> inflowsOf(topic.name(), behind), challenger);
     }
 
-    /**
-     * Ends the trial that an answer belongs to, if any, and returns whether the source has won it. The entries are then
-     * discarded: they would move the watermark over the busy keys that the source's pass has kept.
-     */
-    boolean endTrialInFavourOfSource(PeerSync sync, String topic, Delta delta) {
-        Trial running = trial;
-        if (running == null || !running.challenger.equals(sync) || !running.topic.equals(topic)) {
-            return false;
-        }
-        trial = null;
-        int bytes = WireSize.delta(delta);
-        if (sync.sentMillis() != running.startMillis || bytes < context.config().deltaBytes() / 2) {
-            return false;
-        }
-        boolean isMuchFaster = bytes > MUCH_FASTER * running.speedOfSource * sync.transferMillis();
-        if (isMuchFaster) {
-            running.source.onTrialLost(context.nowMillis());
-        }
-        return !isMuchFaster;
+    /** Returns the busy connections that stream a topic, or push one of these origins. */
+    private Stream<Inflow> inflowsOf(String topic, Digest origins) {
+        PeerSync streaming = fetched.get(topic);
+        return Stream.concat(
+                Stream.ofNullable(streaming == null ? null : inflows.of(streaming)),
+                origins.watermarks().keySet().stream()
+                        .flatMap(origin -> Stream.ofNullable(extending(new HistoryId(topic, origin)))));
     }
 
     // Cleaning up
 
     void forget(String topic) {
         fetched.remove(topic);
-        deliveries.keySet().removeIf(history -> history.topic().equals(topic));
-        inflows.values()
-                .forEach(inflow -> inflow.forget(history -> history.topic().equals(topic)));
+        contest.forget(topic);
+        inflows.forget(topic);
     }
 
     void onClosed(PeerSync sync) {
         onExchangeEnded(sync);
-        inflows.remove(sync.peer());
-        trial = null;
+        inflows.onClosed(sync);
+        contest.onClosed(sync);
     }
 }

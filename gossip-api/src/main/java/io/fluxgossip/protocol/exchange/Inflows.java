@@ -1,0 +1,93 @@
+package io.fluxgossip.protocol.exchange;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.context.SparseMap;
+import io.fluxgossip.protocol.link.Outbox;
+import io.fluxgossip.protocol.message.Delta;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The connections that are <i>busy</i>: their messages arrive in parts, because the line is full. */
+final class Inflows {
+
+    /** Time without bytes, in addition to a round trip, after which a connection is no longer busy. */
+    private static final long PAUSE_MILLIS = 500;
+
+    private static final long MAX_PAUSE_MILLIS = 2_000;
+
+    private final CoreContext context;
+    private final Outbox outbox;
+    private final RttEstimator roundTrips;
+
+    /** The inflows, including those that have ended since they were last read. */
+    private final Map<NodeId, Inflow> byPeer = new SparseMap<>();
+
+    Inflows(CoreContext context, Outbox outbox, RttEstimator roundTrips) {
+        this.context = context;
+        this.outbox = outbox;
+        this.roundTrips = roundTrips;
+    }
+
+    boolean isEmpty() {
+        return byPeer.isEmpty();
+    }
+
+    Collection<Inflow> all() {
+        if (byPeer.isEmpty()) {
+            return List.of();
+        }
+        long endedMillis = context.nowMillis() - Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS + roundTrips.timeoutMillis());
+        byPeer.values().removeIf(inflow -> inflow.activeMillis() <= endedMillis);
+        return byPeer.values();
+    }
+
+    @Nullable
+    Inflow of(PeerSync sync) {
+        return all().isEmpty() ? null : byPeer.get(sync.peer());
+    }
+
+    Inflow begin(PeerSync sync) {
+        Inflow inflow = of(sync);
+        if (inflow == null) {
+            inflow = new Inflow(sync, context.nowMillis());
+            byPeer.put(sync.peer(), inflow);
+        }
+        return inflow;
+    }
+
+    /** Records a part of a message. The sender's probes wait behind that message, so it is sent signs of life. */
+    void onPart(PeerSync sync) {
+        Inflow inflow = begin(sync);
+        inflow.onPart(context.nowMillis());
+        sync.streams().onPart();
+        long silentMillis = context.nowMillis()
+                - Math.max(inflow.startMillis, sync.link().pushes().sentMillis());
+        if (silentMillis >= context.config().detection().timeout().toMillis() / 2) {
+            outbox.send(sync.peer(), SignOfLife.of(context.self()));
+        }
+    }
+
+    /** Records received entries, and returns the inflow of their connection if that is busy. */
+    @Nullable
+    Inflow onEntries(PeerSync sync, String topic, Delta delta, int bytes, boolean isPush) {
+        Inflow inflow = of(sync);
+        if (inflow != null) {
+            inflow.onEntries(topic, delta, bytes, isPush, context.nowMillis());
+        }
+        return inflow;
+    }
+
+    void forget(String topic) {
+        byPeer.values()
+                .forEach(inflow ->
+                        inflow.backlog.forget(history -> history.topic().equals(topic)));
+    }
+
+    void onClosed(PeerSync sync) {
+        byPeer.remove(sync.peer());
+    }
+}
