@@ -56,9 +56,12 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
         return ofNode((machines, wait, open) -> machines.handover(wait, topic, idleMillis));
     }
 
-    /** A goal that is never met, so that it is only reported as late. */
+    /** This time has passed. */
     public static Goal pause(long millis) {
-        return ofNode((machines, wait, open) -> () -> WaitStatus.ASKING).lateAfter(millis);
+        return ofNode((machines, wait, open) -> {
+            long endMillis = wait.now() + Math.min(millis, NEVER_LATE);
+            return () -> wait.isDueElseWakeAt(endMillis) ? WaitStatus.MET : WaitStatus.ASKING;
+        });
     }
 
     /** A goal that concerns no single topic is filed under the built-in one, which is always open. */
