@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol;
 
+import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeConfig;
@@ -31,6 +32,7 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.receipt.WriteTransfer;
 import io.fluxgossip.protocol.store.Replica;
@@ -87,7 +89,7 @@ final class CoreParts {
         selection = new PeerSelection(context, peers.withoutObservers(), nodes, links);
         membership = new Membership(context, peers, nodes, selection, outbox);
         Sources sources = new Sources(context, nodes, outbox, roundTrips);
-        syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips, sources);
+        syncs = new PeerSyncs(context, peers, topics, links, membership, roundTrips, sources, this::requestOverdue);
         DivergenceRepairs repairs = new DivergenceRepairs(context);
 
         // Which members hold a write
@@ -121,7 +123,7 @@ final class CoreParts {
                 links,
                 membership,
                 confirmations,
-                new PushReceiver(context, topics, pushScheduler, repairs, runs, holderReports, sources),
+                new PushReceiver(context, topics, pushScheduler, repairs, runs, holderReports, syncs),
                 new ExchangeInitiator(
                         context, topics, links, membership, pushScheduler, rounds, repairs, runs, sources),
                 repairs);
@@ -150,7 +152,7 @@ final class CoreParts {
         TopicConfig used = context.isObserver()
                 ? config.withReconciliation(Reconciliation.auto()).withExchanges(Exchanges.PUSH_PULL)
                 : config;
-        OpenTopic topic = new OpenTopic(context, peers, roundTrips, used, replica);
+        OpenTopic topic = new OpenTopic(context, peers, used, replica);
         topics.add(topic);
         return topic;
     }
@@ -165,5 +167,9 @@ final class CoreParts {
         rounds.onTopicClosed(topic);
         pushScheduler.onTopicClosed(topic);
         holderReports.onTopicClosed(topic);
+    }
+
+    private DigestRequest requestOverdue(NodeId announcer, OpenTopic topic, Digest known) {
+        return pushScheduler.requestOverdue(announcer, topic, known);
     }
 }

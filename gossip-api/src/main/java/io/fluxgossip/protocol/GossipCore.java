@@ -521,7 +521,7 @@ public final class GossipCore {
             case TRAILING_ANNOUNCEMENT -> ifOpen(timer, parts.pushScheduler::announceTrailing);
             case COLLECTED_ANNOUNCEMENTS -> ifOpen(timer, parts.pushScheduler::announceCollected);
             case RUMOR_ROUND -> ifOpen(timer, parts.pushScheduler::runRumorRound);
-            case MISSING_UPDATES -> ifOpen(timer, parts.pushScheduler::requestOverdue);
+            case MISSING_UPDATES -> ifOpen(timer, topic -> parts.syncs.onMissingTimer(topic, timer.number()));
             case AGREEMENT_REQUEST -> ifOpen(timer, parts.agreement::onTimer);
             case GARBAGE_COLLECTION -> context.garbageCollection().onTimer(timer.number());
             case EXPIRY -> ifOpen(timer, topic -> topic.expireDue(timer.number()));

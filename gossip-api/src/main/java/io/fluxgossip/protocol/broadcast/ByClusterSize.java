@@ -6,12 +6,11 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
-import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The strategy of {@code Dissemination.auto()}: delegates to {@link DirectMail} in small clusters, and to
@@ -86,8 +85,8 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
-    void requestOverdue(Map<NodeId, MissingUpdates.AwaitedWrites> overdue) {
-        forwardingStrategy().requestOverdue(overdue);
+    DigestRequest requestOverdue(NodeId announcer, Digest known) {
+        return forwardingStrategy().requestOverdue(announcer, known);
     }
 
     @Override

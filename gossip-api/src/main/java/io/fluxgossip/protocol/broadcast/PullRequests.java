@@ -3,8 +3,8 @@ package io.fluxgossip.protocol.broadcast;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.DigestRequest;
-import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.Map;
 
 /**
  * The interface through which push strategies, and the code that applies received segments, request entries that a peer
@@ -24,15 +24,12 @@ public interface PullRequests {
      */
     void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo);
 
-    /** Requests overdue writes of an origin from the first peer that has announced them and is still available. */
-    void requestFromAnnouncer(OpenTopic topic, NodeId origin, MissingUpdates.AwaitedWrites wait);
+    /** Records that a peer has announced writes, which are requested only if their push fails to arrive. */
+    void awaitPush(NodeId peer, OpenTopic topic, NodeId origin, long upTo, int hops);
+
+    /** Returns the peers that had announced the writes of an origin that have just arrived, with their hop counts. */
+    Map<NodeId, Integer> announcersOfArrived(OpenTopic topic, NodeId origin);
 
     /** Compares a topic with a peer, as soon as that is connected and idle. */
     void compareSoon(NodeId peer, OpenTopic topic);
-
-    /**
-     * Returns whether missing writes of an origin are on their way, so that they must not be requested. If they seem to
-     * wait behind other pushes, asks their sender to confirm that.
-     */
-    boolean checkArriving(OpenTopic topic, NodeId origin);
 }

@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.PeerSelection;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
 import io.fluxgossip.protocol.message.Run;
@@ -89,7 +90,7 @@ public final class PushScheduler {
 
     /** Creates the strategy for the current dissemination of a topic, and replaces the previous one. */
     public void selectStrategy(OpenTopic topic) {
-        topic.missingUpdates().resetMinWait();
+        topic.pushDelay().resetMinWait();
         Strategy ofMembers = topic.dissemination()
                 .read(new Strategies(context, topic.recipients(), links, nodes, topic, targets, pulls));
         strategies.put(topic.name(), context.isObserver() ? new ObserverMail(ofMembers) : ofMembers);
@@ -176,10 +177,9 @@ public final class PushScheduler {
         strategyOf(topic).onGraft(from);
     }
 
-    /** Requests updates that peers have announced and that have not arrived in time. */
-    public void requestOverdue(OpenTopic topic) {
-        topic.missingUpdates()
-                .requestOverdue(origin -> pulls.checkArriving(topic, origin), strategyOf(topic)::requestOverdue);
+    /** See {@link OverdueRequests}. */
+    public DigestRequest requestOverdue(NodeId announcer, OpenTopic topic, Digest known) {
+        return strategyOf(topic).requestOverdue(announcer, known);
     }
 
     /** Announces the histories of a topic that have had no push for a while, in case their last push was lost. */
@@ -331,7 +331,7 @@ public final class PushScheduler {
      * @param skipRecent whether to leave out origins whose last write is so recent that its push may be in flight
      */
     public void sendLacking(PeerLink link, OpenTopic topic, Digest lacking, boolean skipRecent) {
-        sendLacking(link, topic, skipRecent ? topic.missingUpdates().withoutRecent(lacking) : lacking);
+        sendLacking(link, topic, skipRecent ? topic.pushDelay().withoutRecent(lacking) : lacking);
     }
 
     /** Returns whether a peer is offered bulk. An observer pushes it, since it may end before it serves a request. */

@@ -18,17 +18,13 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
-import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -103,7 +99,7 @@ final class PushTree extends Strategy {
         this.links = links;
         this.nodes = nodes;
         this.tree = tree;
-        topic.missingUpdates().setMinWait(tree.graftAfter().toMillis());
+        topic.pushDelay().setMinWait(tree.graftAfter().toMillis());
     }
 
     @Override
@@ -213,8 +209,7 @@ final class PushTree extends Strategy {
      * Considers a shortcut after an update has arrived: through the peer that had announced it with the fewest hops.
      */
     private void switchToNearestAnnouncer(NodeId origin, Route route) {
-        topic.missingUpdates().onPush(origin, true).entrySet().stream()
-                .filter(announcer -> announcer.getValue() > 0)
+        pulls.announcersOfArrived(topic, origin).entrySet().stream()
                 .min(Map.Entry.comparingByValue())
                 .ifPresent(nearest -> switchParentIfShorter(nearest.getKey(), nearest.getValue(), origin, route));
     }
@@ -259,7 +254,7 @@ final class PushTree extends Strategy {
     private boolean isJustPruned(NodeId peer) {
         Long millis = lazyPeers.contains(peer) ? prunedMillis.get(peer) : null;
         return millis != null
-                && context.nowMillis() - millis <= topic.missingUpdates().maxPushDelayMillis();
+                && context.nowMillis() - millis <= topic.pushDelay().maxMillis();
     }
 
     /** Whether the newest update of an origin has just arrived, and from another peer than {@code from}. */
@@ -268,7 +263,7 @@ final class PushTree extends Strategy {
         return route != null
                 && !route.from().equals(from)
                 && context.nowMillis() - route.arrivalMillis()
-                        <= topic.missingUpdates().maxPushDelayMillis();
+                        <= topic.pushDelay().maxMillis();
     }
 
     /**
@@ -281,7 +276,7 @@ final class PushTree extends Strategy {
      */
     private boolean tryToShapeTree(NodeId origin) {
         boolean hasRoleExpired =
-                context.nowMillis() - lastShapedMillis >= topic.missingUpdates().maxPushDelayMillis();
+                context.nowMillis() - lastShapedMillis >= topic.pushDelay().maxMillis();
         if (shapingOrigin == null || hasRoleExpired || origin.compareTo(shapingOrigin) <= 0) {
             shapingOrigin = origin;
             lastShapedMillis = context.nowMillis();
@@ -308,7 +303,7 @@ final class PushTree extends Strategy {
             Route route = routes.get(origin);
             if (watermark > topic.replica().knownUpTo(origin)) {
                 if (topic.switches().requestsMissing()) {
-                    topic.missingUpdates().await(origin, watermark, from.peer(), hops);
+                    pulls.awaitPush(from.peer(), topic, origin, watermark, hops);
                 }
             } else if (route != null && hops > 0 && watermark == topic.replica().watermark(origin)) {
                 switchParentIfShorter(from.peer(), hops, origin, route);
@@ -316,28 +311,11 @@ final class PushTree extends Strategy {
         });
     }
 
-    /** Grafts peers that have announced the overdue updates: as few peers as possible, with one request each. */
+    /** Grafts the announcer. */
     @Override
-    void requestOverdue(Map<NodeId, MissingUpdates.AwaitedWrites> overdue) {
-        Map<NodeId, NavigableMap<NodeId, Long>> requestsByParent = new LinkedHashMap<>();
-        overdue.forEach((origin, awaited) -> selectParent(awaited, requestsByParent.keySet())
-                .ifPresent(parent -> {
-                    awaited.recordRequest(parent, context.nowMillis());
-                    requestsByParent
-                            .computeIfAbsent(parent, unknown -> new TreeMap<>())
-                            .put(origin, topic.replica().knownUpTo(origin));
-                }));
-        requestsByParent.forEach((parent, held) -> graft(parent, new Digest(held)));
-    }
-
-    /** Selects a connected announcer: one that is being grafted anyway, or else one without a running exchange. */
-    private Optional<NodeId> selectParent(MissingUpdates.AwaitedWrites awaited, Set<NodeId> selectedParents) {
-        awaited.retainAnnouncers(announcer -> links.up(announcer) != null);
-        Optional<NodeId> alreadySelected =
-                awaited.announcers().stream().filter(selectedParents::contains).findFirst();
-        return alreadySelected.or(() -> awaited.announcers().stream()
-                .filter(announcer -> !links.to(announcer).conversation().isAwaitingAnswer())
-                .findFirst());
+    DigestRequest requestOverdue(NodeId announcer, Digest known) {
+        lazyPeers.remove(announcer);
+        return new DigestRequest.Graft(topic.name(), known);
     }
 
     /**

@@ -8,14 +8,13 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
-import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.RandomAccess;
 import java.util.Set;
 
@@ -115,9 +114,9 @@ abstract class Strategy {
         }
     }
 
-    /** Requests the writes, by origin, that peers are known to hold and whose pushes have not arrived in time. */
-    void requestOverdue(Map<NodeId, MissingUpdates.AwaitedWrites> overdue) {
-        overdue.forEach((origin, awaited) -> pulls.requestFromAnnouncer(topic, origin, awaited));
+    /** See {@link OverdueRequests}. */
+    DigestRequest requestOverdue(NodeId announcer, Digest known) {
+        return new DigestRequest.Fragment(topic.name(), known);
     }
 
     /** Handles a peer's request to stop pushing to it. */

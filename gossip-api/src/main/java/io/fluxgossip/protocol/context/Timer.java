@@ -28,7 +28,7 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         COLLECTED_ANNOUNCEMENTS,
         /** Pushes the active rumors of a topic. */
         RUMOR_ROUND,
-        /** Requests announced updates of a topic that have not arrived. */
+        /** Decides about the missing writes of a topic again. The number is the time for which it was set. */
         MISSING_UPDATES,
         /** Asks another member whether it holds the same state of a topic. */
         AGREEMENT_REQUEST,

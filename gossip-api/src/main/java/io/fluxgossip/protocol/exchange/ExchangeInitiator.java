@@ -7,6 +7,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.SmallSet;
+import io.fluxgossip.protocol.exchange.MissingWrite.Evidence;
 import io.fluxgossip.protocol.exchange.RunApplier.Coverage;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.HistoryId;
@@ -20,6 +21,7 @@ import io.fluxgossip.protocol.sketch.HashedOrigins;
 import io.fluxgossip.protocol.sketch.IncomingDigestSketch;
 import io.fluxgossip.protocol.sketch.PeerDigest;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.PushDelay;
 import io.fluxgossip.protocol.topic.StateSum;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
@@ -333,41 +335,54 @@ public final class ExchangeInitiator {
         }
 
         private List<DigestRequest> request(Comparison.Transfer plan, PeerDigest digest, Digest theirs) {
-            boolean skipsRecent = skipsRecentWrites();
-            Digest behind = plan.behind();
-            if (plan.mayRequest() && sources.tryTrial(topic, behind, sync)) {
-                return List.of(new DigestRequest.Fragment(topic.name(), behind));
+            if (plan.mayRequest() && sources.tryTrial(topic, plan.behind(), sync)) {
+                return List.of(new DigestRequest.Fragment(topic.name(), plan.behind()));
             }
-            if (skipsRecent) {
-                behind = topic.missingUpdates().awaitRecent(behind, theirs, sync.peer());
-            }
+            Digest behind = reportArriving(plan, theirs);
             if (!plan.mayRequest()) {
                 return List.of();
             }
-            if (topic.switches().requestsMissing() && sources.isAvailableTo(topic.name(), sync)) {
-                behind = postponeArriving(behind, theirs);
+            PushDelay delay = topic.pushDelay();
+            LongPredicate isRecent = watermark -> skipsRecentWrites() && delay.isRecent(watermark);
+            if (digest.hasUnknownOrigin(isRecent)) {
+                delay.onRecentWriteOfUnknownOrigin();
             }
-            LongPredicate wantsUnknownOrigin =
-                    watermark -> !skipsRecent || !topic.missingUpdates().shouldAwaitUnknownOrigin(watermark);
-            Optional<DigestRequest> request = digest.requestMissing(behind, wantsUnknownOrigin);
-            return request.isPresent() && sources.claimOrMakeDue(topic.name(), sync)
-                    ? List.of(request.get())
-                    : List.of();
+            Optional<DigestRequest> request = digest.requestMissing(
+                    behind, watermark -> !(isRecent.test(watermark) && delay.isWaitingForUnknownOrigins()));
+            if (request.isEmpty()) {
+                return List.of();
+            }
+            boolean isSource = sources.claimOrMakeDue(topic.name(), sync);
+            return isSource ? List.of(request.get()) : List.of();
         }
 
-        /** Returns the origins whose writes are not on their way. The others are requested if they fail to arrive. */
-        private Digest postponeArriving(Digest behind, Digest theirs) {
-            NavigableMap<NodeId, Long> missing = new TreeMap<>();
-            behind.watermarks().forEach((origin, known) -> {
-                if (sources.checkPushed(topic, origin, null)) {
-                    topic.missingUpdates().await(origin, theirs.watermark(origin), sync.peer(), 0);
-                } else if (sources.isExpectedOtherwise(new HistoryId(topic.name(), origin), sync)) {
-                    sync.waiting().gaps().add(topic.name(), origin, theirs.watermark(origin));
-                } else {
-                    missing.put(origin, known);
+        /**
+         * Leaves the origins whose writes may be on their way to {@link MissingWrites}, and returns the others. Those
+         * need no row, since this exchange requests them at once.
+         */
+        private Digest reportArriving(Comparison.Transfer plan, Digest theirs) {
+            boolean mayPostpone = plan.mayRequest()
+                    && topic.switches().requestsMissing()
+                    && sources.isAvailableTo(topic.name(), sync);
+            NavigableMap<NodeId, Long> rest = new TreeMap<>();
+            plan.behind().watermarks().forEach((origin, known) -> {
+                long upTo = theirs.watermark(origin);
+                boolean isRecent = skipsRecentWrites() && topic.pushDelay().isRecent(upTo);
+                boolean isReported = false;
+                if (isRecent || (mayPostpone && hasOtherSource(origin))) {
+                    Evidence evidence = isRecent ? Evidence.ANNOUNCED : Evidence.HELD;
+                    isReported = sync.missingOf(topic).report(origin, upTo, sync.peer(), evidence, 0);
+                }
+                if (!isReported) {
+                    rest.put(origin, known);
                 }
             });
-            return new Digest(missing);
+            return new Digest(rest);
+        }
+
+        private boolean hasOtherSource(NodeId origin) {
+            return sources.arrivalOf(topic, origin) != Sources.Arrival.NONE
+                    || sources.contest().isMuchSlower(sync.peer(), new HistoryId(topic.name(), origin));
         }
 
         /** Begins to decode a sketch, unless it is cheaper to fetch everything or to request the whole digest. */

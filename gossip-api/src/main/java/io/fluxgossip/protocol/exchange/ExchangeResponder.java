@@ -388,6 +388,8 @@ public final class ExchangeResponder {
                         : isHeldOrArriving(new Version(version.timestamp(), origin));
                 if (!isArriving) {
                     wanted.add(version);
+                } else if (origin != null && version.timestamp() > replica.knownUpTo(origin)) {
+                    syncs.sources().queryPusher(topic, origin);
                 }
             }
             return new DigestRequest.Writes(offer.topic(), offer.key(), offer.wanted(), wanted);
@@ -397,7 +399,7 @@ public final class ExchangeResponder {
             Entry held = replica.find(version);
             return (held != null && !held.isTombstone())
                     || (version.timestamp() > replica.knownUpTo(version.origin())
-                            && syncs.checkArriving(topic, version.origin()));
+                            && syncs.sources().arrivalOf(topic, version.origin()) != Sources.Arrival.NONE);
         }
 
         /** Responds that the digests are equal although the entries are not. */

@@ -6,7 +6,6 @@ import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.message.Delta;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ final class Inflows {
     private final Outbox outbox;
     private final RttEstimator roundTrips;
 
-    /** The inflows, including those that have ended since they were last read. */
+    /** The inflows, including those that have ended since {@link #removeEnded}. */
     private final Map<NodeId, Inflow> byPeer = new SparseMap<>();
 
     Inflows(CoreContext context, Outbox outbox, RttEstimator roundTrips) {
@@ -32,27 +31,38 @@ final class Inflows {
         this.roundTrips = roundTrips;
     }
 
+    /** Returns whether no connection has been busy lately. It is a quick test, for each push. */
     boolean isEmpty() {
         return byPeer.isEmpty();
     }
 
-    Collection<Inflow> all() {
-        if (byPeer.isEmpty()) {
-            return List.of();
+    List<Inflow> all() {
+        return byPeer.isEmpty()
+                ? List.of()
+                : byPeer.values().stream().filter(this::isBusy).toList();
+    }
+
+    private boolean isBusy(Inflow inflow) {
+        return context.nowMillis() - inflow.activeMillis()
+                < Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS + roundTrips.timeoutMillis());
+    }
+
+    void removeEnded() {
+        if (!byPeer.isEmpty()) {
+            byPeer.values().removeIf(inflow -> !isBusy(inflow));
         }
-        long endedMillis = context.nowMillis() - Math.min(MAX_PAUSE_MILLIS, PAUSE_MILLIS + roundTrips.timeoutMillis());
-        byPeer.values().removeIf(inflow -> inflow.activeMillis() <= endedMillis);
-        return byPeer.values();
     }
 
     @Nullable
     Inflow of(PeerSync sync) {
-        return all().isEmpty() ? null : byPeer.get(sync.peer());
+        Inflow inflow = byPeer.get(sync.peer());
+        return inflow != null && isBusy(inflow) ? inflow : null;
     }
 
     Inflow begin(PeerSync sync) {
         Inflow inflow = of(sync);
         if (inflow == null) {
+            removeEnded();
             inflow = new Inflow(sync, context.nowMillis());
             byPeer.put(sync.peer(), inflow);
         }

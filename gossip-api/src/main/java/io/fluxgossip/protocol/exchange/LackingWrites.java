@@ -54,13 +54,12 @@ public final class LackingWrites implements WriteTransfer {
         for (HashedWrite write : lacking) {
             Version version = write.version();
             boolean isCovered = topic.replica().knownUpTo(version.origin()) >= version.timestamp();
-            if (!isCovered && syncs.checkArriving(topic, version.origin())) {
-                continue;
-            }
             if (!isCovered) {
-                syncs.pullMissing(peer, topic, version.origin(), version.timestamp());
+                syncs.reportIfSource(peer, topic, version.origin(), version.timestamp(), MissingWrite.Evidence.HELD);
             }
-            boolean needsVersion = isCovered || topic.isOriginAbsent(version.origin());
+            boolean needsVersion = isCovered
+                    || (topic.isOriginAbsent(version.origin())
+                            && syncs.sources().arrivalOf(topic, version.origin()) == Sources.Arrival.NONE);
             if (needsVersion && !topic.replica().heldWrites().hasRefused(write)) {
                 byVersion.add(version);
             }

@@ -1,17 +1,21 @@
 package io.fluxgossip.protocol.exchange;
 
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.FollowUp;
 import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Timer;
+import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The requests that wait for one peer, which is sent one exchange at a time. When its {@link PeerSync} is idle, the
@@ -20,7 +24,7 @@ import java.util.Set;
  * <ol>
  *   <li>the requests that follow from the answer just processed, so that its exchange is completed;
  *   <li>single writes that repair a divergence;
- *   <li>gaps that pushes or announcements of this peer have shown;
+ *   <li>{@linkplain MissingWrites missing writes} that this peer holds;
  *   <li>digests for which a call waits;
  *   <li>topics that are {@linkplain DueTopics due}, for example because they were just opened;
  *   <li>topics that {@linkplain HolderVisits visit} this peer.
@@ -32,7 +36,7 @@ final class PeerRequests {
 
     private final PeerSync sync;
     private final SyncParts parts;
-    private final Gaps gaps;
+    private final Set<HistoryId> missing = new SparseSet<>();
     private final Set<String> wantedDigests = new SparseSet<>();
     private final DueTopics dueTopics = new DueTopics();
     private final Set<String> visiting = new SparseSet<>();
@@ -41,7 +45,7 @@ final class PeerRequests {
     PeerRequests(PeerSync sync, SyncParts parts) {
         this.sync = sync;
         this.parts = parts;
-        this.gaps = new Gaps(parts.topics()::knownUpTo);
+
         this.retry = new Alarm(
                 parts.context(),
                 Timer.of(Timer.Kind.RETRY, sync.peer(), sync.link().number()));
@@ -49,8 +53,8 @@ final class PeerRequests {
 
     // Adding requests
 
-    Gaps gaps() {
-        return gaps;
+    void addMissing(HistoryId history) {
+        missing.add(history);
     }
 
     DueTopics dueTopics() {
@@ -103,7 +107,7 @@ final class PeerRequests {
 
     /** Sends the most urgent request other than a repair, which waits for the next message of the peer. */
     void sendNext() {
-        requestGaps();
+        requestMissing();
         requestDigests();
         requestDueTopics();
         requestVisits();
@@ -118,15 +122,36 @@ final class PeerRequests {
         }
     }
 
-    private void requestGaps() {
-        List<DigestRequest> due = gaps.dueRequests(history -> parts.sources().isExpectedOtherwise(history, sync));
-        if (sync.tryRequest(due)) {
-            parts.context().count(Counter.GAP_PULLS, 1);
-            gaps.onRequested(due);
-            armRetry();
-        } else if (sync.isIdle() && gaps.hasUnrequested()) {
-            armRetry(); // The other source may stall.
+    /** Sends one request for each topic with missing writes that are due. */
+    private void requestMissing() {
+        if (missing.isEmpty() || !sync.isIdle()) {
+            return;
         }
+        NavigableMap<String, List<NodeId>> dueByTopic = new TreeMap<>();
+        for (HistoryId history : List.copyOf(missing)) {
+            MissingWrites table = tableOf(history.topic());
+            table.review(history.origin());
+            if (table.isDueAt(history.origin(), sync.peer())) {
+                dueByTopic
+                        .computeIfAbsent(history.topic(), topic -> new ArrayList<>())
+                        .add(history.origin());
+            }
+        }
+        List<DigestRequest> requests = new ArrayList<>();
+        dueByTopic.forEach((topic, origins) -> requests.add(tableOf(topic).request(origins, sync)));
+        missing.removeIf(history -> !isQueued(history));
+        if (requests.stream().anyMatch(DigestRequest.Fragment.class::isInstance)) {
+            parts.context().count(Counter.GAP_PULLS, 1);
+        }
+        sync.tryRequest(requests);
+    }
+
+    private MissingWrites tableOf(String topic) {
+        return parts.missingWrites().apply(topic);
+    }
+
+    private boolean isQueued(HistoryId history) {
+        return tableOf(history.topic()).isQueuedAt(history.origin(), sync.peer());
     }
 
     private void requestDigests() {
@@ -177,7 +202,7 @@ final class PeerRequests {
 
     /** Returns the topics that the answered exchange was about because they were due. */
     Set<String> onAnswer() {
-        gaps.onAnswered();
+
         return dueTopics.onAnswered();
     }
 
@@ -185,42 +210,31 @@ final class PeerRequests {
         retry.arm(sync.usualAnswerMillis());
     }
 
-    /** Repeats requests that have not had their result. Gaps go to another peer if this one has not answered. */
+    /** Repeats the comparisons that have not had their result. */
     void onRetryTimer() {
         retry.onFired();
         dueTopics.resumePostponed();
-        if (!parts.sources().isAnswerExpected(sync)) {
-            Optional<PeerRequests> standIn = sync.isAwaitingAnswer() ? ofRandomIdlePeer() : Optional.empty();
-            standIn.ifPresentOrElse(other -> gaps.checkAndCopyTo(other.gaps), gaps::check);
-            standIn.orElse(this).sendNext();
-        } else if (!sync.requestsEntries()) {
-            gaps.check(); // On a busy line some comparison is nearly always in progress.
-        }
         sendNext();
-        if (gaps.hasUnrequested() || gaps.hasUnfilled() || !dueTopics.due().isEmpty()) {
+        if (!dueTopics.due().isEmpty()) {
             armRetry();
         }
     }
 
-    private Optional<PeerRequests> ofRandomIdlePeer() {
-        List<PeerSync> idle = parts.links().up().stream()
-                .map(PeerSync::of)
-                .filter(PeerSync::isIdle)
-                .toList();
-        return idle.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        idle.get(parts.context().random().nextInt(idle.size())).waiting());
+    boolean isEmpty() {
+        return dueTopics.due().isEmpty()
+                && wantedDigests.isEmpty()
+                && visiting.isEmpty()
+                && missing.stream().noneMatch(this::isQueued);
     }
 
-    boolean isEmpty() {
-        return dueTopics.due().isEmpty() && wantedDigests.isEmpty() && visiting.isEmpty() && !gaps.hasUnrequested();
+    void onClosed() {
+        missing.forEach(history -> tableOf(history.topic()).onUnreachable(history.origin(), sync.peer()));
     }
 
     void forget(String topic) {
         dueTopics.forget(topic);
         visiting.remove(topic);
         wantedDigests.remove(topic);
-        gaps.forget(topic);
+        missing.removeIf(history -> history.topic().equals(topic));
     }
 }

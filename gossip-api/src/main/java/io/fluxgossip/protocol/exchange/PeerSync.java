@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.message.WireSize;
+import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -412,6 +413,7 @@ public final class PeerSync implements Conversation {
     public void close() {
         parts.sources().onClosed(this);
         if (repairs != null) {
+            waiting().onClosed();
             parts.divergedPeers().keep(peer(), divergences());
         }
     }
@@ -420,6 +422,10 @@ public final class PeerSync implements Conversation {
 
     SummaryBackoff summaryBackoff() {
         return summaryBackoff;
+    }
+
+    MissingWrites missingOf(OpenTopic topic) {
+        return parts.missingWrites().apply(topic.name());
     }
 
     PeerRequests waiting() {

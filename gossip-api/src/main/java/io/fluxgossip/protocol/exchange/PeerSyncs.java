@@ -3,22 +3,25 @@ package io.fluxgossip.protocol.exchange;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.broadcast.OverdueRequests;
 import io.fluxgossip.protocol.broadcast.PullRequests;
 import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.exchange.MissingWrite.Evidence;
 import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.DroppedValues;
-import io.fluxgossip.protocol.topic.MissingUpdates;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -38,6 +41,9 @@ public final class PeerSyncs implements PullRequests {
     private final Sources sources;
     private final SyncParts parts;
 
+    /** The tables of the open topics in which a write has been missing. */
+    private final Map<String, MissingWrites> missingWrites = new HashMap<>();
+
     public PeerSyncs(
             CoreContext context,
             Peers peers,
@@ -45,14 +51,24 @@ public final class PeerSyncs implements PullRequests {
             ConnectionPool links,
             Membership membership,
             RttEstimator roundTrips,
-            Sources sources) {
+            Sources sources,
+            OverdueRequests overdueRequests) {
         this.sources = sources;
         this.context = context;
         this.peers = peers;
         this.topics = topics;
         this.links = links;
         this.membership = membership;
-        this.parts = new SyncParts(context, topics, links, membership, sources, roundTrips, new DivergedPeers());
+        this.parts = new SyncParts(
+                context,
+                topics,
+                links,
+                membership,
+                sources,
+                roundTrips,
+                new DivergedPeers(),
+                name -> missingOf(topics.get(name)),
+                overdueRequests);
     }
 
     public PeerSync create(PeerLink link) {
@@ -62,6 +78,24 @@ public final class PeerSyncs implements PullRequests {
     /** Returns the conversation with a peer, and opens a connection if there is none. */
     PeerSync with(NodeId peer) {
         return PeerSync.of(links.to(peer));
+    }
+
+    // Missing writes
+
+    MissingWrites missingOf(OpenTopic topic) {
+        return missingWrites.computeIfAbsent(topic.name(), name -> new MissingWrites(topic, this, parts));
+    }
+
+    public void onMissingTimer(OpenTopic topic, long forMillis) {
+        missingOf(topic).onTimer(forMillis);
+    }
+
+    /** See {@link MissingWrites#onPush}. */
+    void onPush(OpenTopic topic, Message.Push push) {
+        MissingWrites missing = missingWrites.get(topic.name());
+        if (missing != null) {
+            push.delta().runs().forEach(run -> missing.onPush(run.origin(), push.hops() > 0));
+        }
     }
 
     // Requests of push strategies
@@ -87,30 +121,25 @@ public final class PeerSyncs implements PullRequests {
 
     @Override
     public void pullMissing(NodeId peer, OpenTopic topic, NodeId origin, long upTo) {
-        boolean isSource = membership.roleOf(peer).sends(peer, origin);
-        if (topic.switches().requestsMissing() && isConnectedOrMember(peer) && isSource) {
-            if (sources.checkPushed(topic, origin, peer)) {
-                topic.missingUpdates().await(origin, upTo, peer, 0);
-            } else {
-                with(peer).waiting().gaps().add(topic.name(), origin, upTo);
-            }
+        reportIfSource(peer, topic, origin, upTo, Evidence.GAP);
+    }
+
+    /** Reports a missing write, unless this node may not request it from this peer. */
+    void reportIfSource(NodeId peer, OpenTopic topic, NodeId origin, long upTo, Evidence evidence) {
+        if (topic.switches().requestsMissing() && membership.roleOf(peer).sends(peer, origin)) {
+            missingOf(topic).report(origin, upTo, peer, evidence, 0);
         }
     }
 
     @Override
-    public void requestFromAnnouncer(OpenTopic topic, NodeId origin, MissingUpdates.AwaitedWrites wait) {
-        wait.retainAnnouncers(this::isConnectedOrMember);
-        wait.firstAnnouncer().ifPresent(announcer -> {
-            wait.recordRequest(announcer, context.nowMillis());
-            PeerSync sync = with(announcer);
-            sync.waiting().gaps().add(topic.name(), origin, wait.upTo());
-            sync.sendNextRequest();
-        });
+    public void awaitPush(NodeId peer, OpenTopic topic, NodeId origin, long upTo, int hops) {
+        missingOf(topic).report(origin, upTo, peer, Evidence.ANNOUNCED, hops);
     }
 
     @Override
-    public boolean checkArriving(OpenTopic topic, NodeId origin) {
-        return sources.isBeingFetched(new HistoryId(topic.name(), origin)) || sources.checkPushed(topic, origin, null);
+    public Map<NodeId, Integer> announcersOfArrived(OpenTopic topic, NodeId origin) {
+        MissingWrites missing = missingWrites.get(topic.name());
+        return missing == null ? Map.of() : missing.announcersOfArrived(origin);
     }
 
     Sources sources() {
@@ -149,21 +178,27 @@ public final class PeerSyncs implements PullRequests {
         if (peers.contains(member)
                 && mayFetch(member, topic, version)
                 && !topic.mode().pushes()) {
-            with(member).waiting().gaps().addAwaited(topic.name(), version);
+            missingOf(topic).report(member, version.timestamp(), member, Evidence.GUESSED, 0);
             with(member).sendNextRequest();
         }
     }
 
-    /** Requests the history of an overdue write from a random peer, which also answers for a retired origin. */
+    /**
+     * Requests the history of an overdue write from a random peer, which also answers for a retired origin. No peer is
+     * known to hold the write, so it gets no row, and the caller repeats this.
+     */
     void fetchFromAnyPeer(OpenTopic topic, Version version) {
-        List<NodeId> sources = topic.recipients().all().stream()
+        List<NodeId> candidates = topic.recipients().all().stream()
                 .filter(peer -> links.isConnected(peer) && mayFetch(peer, topic, version))
                 .toList();
-        if (!sources.isEmpty() && !checkArriving(topic, version.origin())) {
-            Digest known = Digest.of(version.origin(), topic.replica().knownUpTo(version.origin()));
+        NodeId origin = version.origin();
+        sources.queryPusher(topic, origin);
+        if (!candidates.isEmpty() && sources.arrivalOf(topic, origin) == Sources.Arrival.NONE) {
+            NodeId peer = candidates.get(context.random().nextInt(candidates.size()));
             tryRequest(
-                    sources.get(context.random().nextInt(sources.size())),
-                    new DigestRequest.Fragment(topic.name(), known));
+                    peer,
+                    new DigestRequest.Fragment(
+                            topic.name(), Digest.of(origin, topic.replica().knownUpTo(origin))));
         }
     }
 
@@ -173,7 +208,7 @@ public final class PeerSyncs implements PullRequests {
                 && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
     }
 
-    private boolean isConnectedOrMember(NodeId peer) {
+    boolean isConnectedOrMember(NodeId peer) {
         return links.isConnected(peer) || peers.contains(peer);
     }
 
@@ -239,6 +274,7 @@ public final class PeerSyncs implements PullRequests {
             }
         }
         sources.forget(topic);
+        missingWrites.remove(topic);
     }
 
     /** Drops what is remembered of nodes that are not members any more. */

@@ -25,6 +25,7 @@ public final class PushReceiver {
     private final DivergenceRepairs repairs;
     private final RunApplier runs;
     private final HolderReports holders;
+    private final PeerSyncs syncs;
     private final Sources sources;
 
     public PushReceiver(
@@ -34,8 +35,9 @@ public final class PushReceiver {
             DivergenceRepairs repairs,
             RunApplier runs,
             HolderReports holders,
-            Sources sources) {
-        this.sources = sources;
+            PeerSyncs syncs) {
+        this.syncs = syncs;
+        this.sources = syncs.sources();
         this.holders = holders;
         this.context = context;
         this.topics = topics;
@@ -57,12 +59,7 @@ public final class PushReceiver {
         }
         List<Run> duplicates = runs.applyPush(topic, push, peer, sync != null);
         boolean hasHopCount = push.hops() > 0;
-        for (Run run : push.delta().runs()) {
-            topic.missingUpdates().onPush(run.origin(), hasHopCount);
-        }
-        for (Run run : duplicates) {
-            topic.missingUpdates().onDuplicatePush(run, hasHopCount);
-        }
+        syncs.onPush(topic, push);
         boolean isDuplicate = duplicates.size() == push.delta().runs().size();
         topic.pushCounts().add(isDuplicate);
         if (isDuplicate) {

@@ -152,7 +152,7 @@ public final class RunApplier {
      * that is old or has come over a full line. The repair of a recent loss is needed further down too.
      */
     private boolean isCatchUp(OpenTopic topic, Run run, MergeResult outcome, boolean isBulk) {
-        boolean isOld = !topic.missingUpdates()
+        boolean isOld = !topic.pushDelay()
                 .isRecent(
                         run.entries().isEmpty()
                                 ? run.upTo()

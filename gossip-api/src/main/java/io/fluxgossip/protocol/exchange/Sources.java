@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,34 @@ public final class Sources {
 
     SourceContest contest() {
         return contest;
+    }
+
+    /** How the next writes of a history are on their way. */
+    enum Arrival {
+        NONE,
+        /** They seem to wait behind other pushes on a busy connection. */
+        PUSHED,
+        /** A stream or an answer is about to bring them. */
+        FETCHED
+    }
+
+    Arrival arrivalOf(OpenTopic topic, NodeId origin) {
+        return arrivalOf(topic, origin, peer -> false);
+    }
+
+    /**
+     * Answers the question whether the next writes of a history are on their way.
+     *
+     * @param willNotPush selects the peers that have shown that they will not push them. That counts until their pushes
+     *     extend the history again
+     */
+    Arrival arrivalOf(OpenTopic topic, NodeId origin, Predicate<NodeId> willNotPush) {
+        HistoryId history = new HistoryId(topic.name(), origin);
+        Inflow pusher = pusherOf(topic, origin);
+        if (pusher != null && (pusher.backlog.pushed.contains(history) || !willNotPush.test(pusher.sync.peer()))) {
+            return Arrival.PUSHED;
+        }
+        return isBeingFetched(history) ? Arrival.FETCHED : Arrival.NONE;
     }
 
     // Fetched topics
@@ -146,7 +175,7 @@ public final class Sources {
     }
 
     /** Returns whether a stream or an answer is about to bring the next writes of a history. */
-    boolean isBeingFetched(HistoryId history) {
+    private boolean isBeingFetched(HistoryId history) {
         PeerSync source = fetched.get(history.topic());
         if (source != null
                 && source.streams().includes(history)
@@ -172,11 +201,6 @@ public final class Sources {
 
     // Pushes over busy connections
 
-    /** Returns whether a request for a history to this peer has to wait. */
-    boolean isExpectedOtherwise(HistoryId history, PeerSync sync) {
-        return isBeingFetched(history) || contest.isMuchSlower(sync.peer(), history);
-    }
-
     /** Returns the origins that a stream from this peer is to leave out. */
     List<NodeId> originsFromOthers(String topic, PeerSync sync) {
         return Stream.concat(pushedOrigins(topic).stream(), contest.originsOfFasterPeers(topic, sync.peer()))
@@ -185,6 +209,7 @@ public final class Sources {
 
     /** Records a push before it is applied, and returns whether it repeats bulk that another peer is pushing. */
     boolean onPush(PeerSync sync, OpenTopic topic, Delta delta) {
+        inflows.removeEnded();
         if (inflows.isEmpty()) {
             return false;
         }
@@ -265,18 +290,12 @@ public final class Sources {
                 .orElse(null);
     }
 
-    /**
-     * Returns whether the next writes of an origin are probably being pushed, and asks their sender to confirm that.
-     *
-     * @param except a peer that has shown that it will not push them; null if there is none
-     */
-    boolean checkPushed(OpenTopic topic, NodeId origin, @Nullable NodeId except) {
+    /** Asks the peer that seems to be pushing a history, if there is one, to report when it has no push of it left. */
+    void queryPusher(OpenTopic topic, NodeId origin) {
         Inflow pusher = pusherOf(topic, origin);
-        if (pusher == null || pusher.sync.peer().equals(except)) {
-            return false;
+        if (pusher != null) {
+            query(pusher, new HistoryId(topic.name(), origin));
         }
-        query(pusher, new HistoryId(topic.name(), origin));
-        return true;
     }
 
     /** Returns the origins of a topic whose histories pushes over busy connections are extending. */
@@ -291,7 +310,7 @@ public final class Sources {
 
     /** Returns whether bulk of a topic is arriving. */
     boolean isTransferring(String topic) {
-        return !inflows.isEmpty()
+        return isAnyConnectionBusy()
                 && (fetched.containsKey(topic) || !pushedOrigins(topic).isEmpty());
     }
 

@@ -1,15 +1,18 @@
 package io.fluxgossip.protocol.exchange;
 
+import io.fluxgossip.protocol.broadcast.OverdueRequests;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.function.Function;
 
 /**
  * The parts of the core that the conversations with all peers share.
  *
  * @param roundTrips the round trips of the exchanges with all peers, from which the delay of retries is derived
+ * @param missingWrites returns the table of an open topic
  */
 record SyncParts(
         CoreContext context,
@@ -18,4 +21,6 @@ record SyncParts(
         Membership membership,
         Sources sources,
         RttEstimator roundTrips,
-        DivergedPeers divergedPeers) {}
+        DivergedPeers divergedPeers,
+        Function<String, MissingWrites> missingWrites,
+        OverdueRequests overdueRequests) {}

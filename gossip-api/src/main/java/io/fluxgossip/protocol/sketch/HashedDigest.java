@@ -52,4 +52,11 @@ public final class HashedDigest implements PeerDigest {
         });
         return requested.isEmpty() ? Optional.empty() : Optional.of(new DigestRequest.Hashed(topic, key, requested));
     }
+
+    @Override
+    public boolean hasUnknownOrigin(LongPredicate watermark) {
+        return watermarksByHash.entrySet().stream()
+                .anyMatch(
+                        origin -> watermark.test(origin.getValue()) && origins.resolveOrigin(origin.getKey()) == null);
+    }
 }

@@ -27,6 +27,11 @@ public interface PeerDigest {
      */
     Optional<DigestRequest> requestMissing(Digest behind, LongPredicate wantsUnknownOrigin);
 
+    /** Returns whether the watermark of an origin that this node cannot identify meets a condition. */
+    default boolean hasUnknownOrigin(LongPredicate watermark) {
+        return false;
+    }
+
     /** Wraps a digest that identifies all origins by name. */
     static PeerDigest of(String topic, Digest digest) {
         return new PeerDigest() {

@@ -15,7 +15,6 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.event.EventKey;
@@ -62,7 +61,7 @@ public final class OpenTopic {
 
     private final AdaptiveWindow adaptiveWindow;
     private final PushCounts pushCounts = new PushCounts();
-    private final MissingUpdates missingUpdates;
+    private final PushDelay pushDelay;
     private final AgreementState agreement;
     private final Retention retention;
     private final LeasesSinceClockStep leasesSinceClockStep;
@@ -86,14 +85,14 @@ public final class OpenTopic {
     /** Number of members that the topology leaves unreachable for pushes, as last reported. */
     private int unreachedCount;
 
-    public OpenTopic(CoreContext context, Peers peers, RttEstimator answerTimes, TopicConfig config, Replica replica) {
+    public OpenTopic(CoreContext context, Peers peers, TopicConfig config, Replica replica) {
         this.context = context;
         this.config = config;
         this.switches = ExchangeSwitches.of(config, context.config());
         this.replica = replica;
         this.nameHash = Hashing.hash(config.name());
         this.adaptiveWindow = new AdaptiveWindow(context, config.name());
-        this.missingUpdates = new MissingUpdates(context, answerTimes, config.name(), replica);
+        this.pushDelay = new PushDelay(context, replica);
         this.agreement =
                 new AgreementState(context, config.name(), peers.withoutObservers(), replica, this::intervalMillis);
         this.droppedValues = new DroppedValues(context, config.name(), replica, peers);
@@ -293,8 +292,8 @@ public final class OpenTopic {
     }
 
     /** Returns the updates that peers hold and that have not arrived yet. */
-    public MissingUpdates missingUpdates() {
-        return missingUpdates;
+    public PushDelay pushDelay() {
+        return pushDelay;
     }
 
     /** Returns the part that tracks which members hold the same state as this node. */

@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -34,7 +35,14 @@ final class Conversations {
     private final Membership membership =
             new Membership(context, peers, nodes, new PeerSelection(context, peers, nodes, links), outbox);
     final PeerSyncs syncs = new PeerSyncs(
-            context, peers, topics, links, membership, roundTrips, new Sources(context, nodes, outbox, roundTrips));
+            context,
+            peers,
+            topics,
+            links,
+            membership,
+            roundTrips,
+            new Sources(context, nodes, outbox, roundTrips),
+            (peer, topic, known) -> new DigestRequest.Graft(topic.name(), known));
 
     private Conversation create(PeerLink link) {
         return syncs.create(link);
@@ -42,7 +50,7 @@ final class Conversations {
 
     OpenTopic open(String name) {
         TopicConfig config = TopicConfig.of(name);
-        OpenTopic topic = new OpenTopic(context, peers, roundTrips, config, Replica.empty(config, SELF));
+        OpenTopic topic = new OpenTopic(context, peers, config, Replica.empty(config, SELF));
         topics.add(topic);
         return topic;
     }

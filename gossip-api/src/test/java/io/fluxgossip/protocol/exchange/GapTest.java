@@ -67,12 +67,8 @@ class GapTest {
         List<Effect> seen = cores.receiveAtB(pushes.get(4));
         assertThat(TwoCores.asks(seen)).hasSize(1);
         cores.coreB.unanswered(TwoCores.NOW, cores.a);
-        Timer retry = seen.stream()
-                .filter(Effect.Arm.class::isInstance)
-                .map(effect -> ((Effect.Arm) effect).timer())
-                .findFirst()
-                .orElseThrow();
-        List<Effect> again = cores.coreB.fired(TwoCores.NOW, retry);
+        Effect.Arm retry = TwoCores.armed(seen, Timer.Kind.MISSING_UPDATES);
+        List<Effect> again = cores.coreB.fired(TwoCores.NOW + retry.delayMillis(), retry.timer());
         assertThat(TwoCores.asks(again)).hasSize(1);
         cores.answer(again, cores.coreA, cores.coreB);
         assertThat(watermarkAtB()).isEqualTo(end(pushes.get(4)));
@@ -96,7 +92,7 @@ class GapTest {
         List<Message.Push> pushes = fivePushes();
         List<Effect> seen = cores.receiveAtB(pushes.get(4));
         assertThat(TwoCores.asks(seen)).extracting(Effect.Ask::peer).containsExactly(cores.a);
-        Effect.Arm retry = TwoCores.armed(seen, Timer.Kind.RETRY);
+        Effect.Arm retry = TwoCores.armed(seen, Timer.Kind.MISSING_UPDATES);
         List<Effect> again = cores.coreB.fired(TwoCores.NOW + retry.delayMillis(), retry.timer());
         assertThat(TwoCores.asks(again)).extracting(Effect.Ask::peer).containsExactly(c);
         assertThat(again).as("until it has come").anyMatch(Effect.Arm.class::isInstance);

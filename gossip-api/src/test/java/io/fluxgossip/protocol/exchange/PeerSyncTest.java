@@ -150,10 +150,10 @@ class PeerSyncTest {
 
     @Test
     void followUpsAreSentBeforeRepairsGapsAndDueTopics() {
-        conversations.open("t");
+        conversations.peers.setTo(List.of(PEER));
         sync.onConnected();
         sync.waiting().dueTopics().add("t");
-        sync.waiting().gaps().add("t", PEER, 5);
+        conversations.syncs.pullMissing(PEER, conversations.open("t"), PEER, 5);
         sync.divergences().of("t").queueRequests("t", KEY, List.of(new HashedVersion(1, 1)), List.of());
 
         sync.sendAfterMessage(List.of(A));

@@ -10,7 +10,6 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.PendingWrite;
-import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Summary;
 import io.fluxgossip.protocol.store.Replica;
@@ -38,8 +37,7 @@ class TopicsByIntervalTest {
     private OpenTopic open(String name, Reconciliation form) {
         TopicConfig config =
                 TopicConfig.of(name).withReconciliation(form).withMode(Mode.async(Duration.ofMillis(SECOND)));
-        OpenTopic topic = new OpenTopic(
-                context, new Peers(SELF), new RttEstimator(100, 500), config, Replica.empty(config, SELF));
+        OpenTopic topic = new OpenTopic(context, new Peers(SELF), config, Replica.empty(config, SELF));
         topics.put(topic);
         return topic;
     }

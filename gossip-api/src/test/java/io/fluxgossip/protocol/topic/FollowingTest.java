@@ -10,7 +10,6 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ class FollowingTest {
         context.becomeObserver();
         Peers peers = new Peers(SELF);
         peers.set(LiveView.of(BOTH), TwoCores.NOW);
-        following = new OpenTopic(context, peers, new RttEstimator(100), TopicConfig.of("t"), replica).following();
+        following = new OpenTopic(context, peers, TopicConfig.of("t"), replica).following();
         replica.apply(TwoCores.run(GONE, 0, 5, "first"), Long.MAX_VALUE, new ArrayList<>());
         replica.apply(TwoCores.run(GONE, 5, 9, "second"), Long.MAX_VALUE, new ArrayList<>());
     }
