@@ -217,8 +217,8 @@ final class PushTree extends Strategy {
     /** Grafts a lazy announcer and prunes the current parent, if the announcer's route is sufficiently shorter. */
     private void switchParentIfShorter(NodeId announcer, int hops, NodeId origin, Route route) {
         boolean areBothConnected = links.up(announcer) != null && links.up(route.from()) != null;
-        boolean isWorthwhile =
-                tryToShapeTree(origin) && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
+        boolean mayShape = tryToShapeTree(origin);
+        boolean isWorthwhile = mayShape && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
         Digest held = Digest.of(origin, topic.replica().knownUpTo(origin));
         if (isWorthwhile && areBothConnected && graft(announcer, held)) {
             prune(route.from());

@@ -338,7 +338,7 @@ public final class ExchangeInitiator {
             if (plan.mayRequest() && sources.tryTrial(topic, plan.behind(), sync)) {
                 return List.of(new DigestRequest.Fragment(topic.name(), plan.behind()));
             }
-            Digest behind = reportArriving(plan, theirs);
+            Digest behind = withoutArriving(plan, theirs);
             if (!plan.mayRequest()) {
                 return List.of();
             }
@@ -357,10 +357,10 @@ public final class ExchangeInitiator {
         }
 
         /**
-         * Leaves the origins whose writes may be on their way to {@link MissingWrites}, and returns the others. Those
-         * need no row, since this exchange requests them at once.
+         * Returns the origins that this exchange requests at once, and reports those whose writes may be on their way
+         * to {@link MissingWrites}.
          */
-        private Digest reportArriving(Comparison.Transfer plan, Digest theirs) {
+        private Digest withoutArriving(Comparison.Transfer plan, Digest theirs) {
             boolean mayPostpone = plan.mayRequest()
                     && topic.switches().requestsMissing()
                     && sources.isAvailableTo(topic.name(), sync);

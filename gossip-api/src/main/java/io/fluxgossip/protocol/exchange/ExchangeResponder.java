@@ -195,7 +195,8 @@ public final class ExchangeResponder {
         }
         OutgoingStreams streams =
                 link == null ? new OutgoingStreams() : PeerSync.of(link).outgoing();
-        // Pushes bring what is written during the first pass.
+        // A stream makes further passes for what is written meanwhile, unless pushes bring that. A subscriber that
+        // awaits recent events always gets them.
         boolean catchesUp = topic != null && (!topic.arePushesEnough() || state.recentMillis() > 0);
         StateReader.Settings settings = new StateReader.Settings(
                 context.config().deltaBytes(),

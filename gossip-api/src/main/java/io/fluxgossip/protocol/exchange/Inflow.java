@@ -97,7 +97,7 @@ final class Inflow {
     }
 
     /** Returns whether the peer counts as a source: it has not lost against a much faster one. */
-    boolean isAdvancing(long nowMillis) {
+    boolean isTrusted(long nowMillis) {
         return !standing.isGivenUp(nowMillis);
     }
 }

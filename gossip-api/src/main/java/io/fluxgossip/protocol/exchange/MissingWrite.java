@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One row of {@link MissingWrites}: the end of a history that peers hold and this node lacks. It keeps the facts, and
- * decides nothing.
+ * One row of {@link MissingWrites}: the end of a history that peers hold and this node lacks. It keeps the facts from
+ * which {@link MissingWrites} decides.
  */
 final class MissingWrite {
 

@@ -130,11 +130,12 @@ final class MissingWrites {
         Arrival arrival = sources.arrivalOf(topic, row.origin, peer -> row.hasShown(peer, Evidence.GAP));
         boolean hasAskedAll = !row.hasHolder(holder -> !holder.isAsked());
         if (row.state() == State.REQUESTED && now < row.deadlineMillis() && (hasAskedAll || arrival != Arrival.NONE)) {
+            // The row keeps its state and deadline. New holders are asked if this request does not help.
             queueAtHolders(row);
         } else if (arrival == Arrival.PUSHED) {
             sources.queryPusher(topic, row.origin);
             row.expectPush();
-            row.enter(State.AWAITING_PUSH, pushDeadline);
+            row.enter(State.AWAITING_PUSH, Math.max(pushDeadline, now + MIN_CHECK_MILLIS));
         } else if (arrival == Arrival.FETCHED) {
             row.enter(State.STREAMING, now + usualAnswerMillis());
             queueAtHolders(row);
@@ -149,7 +150,7 @@ final class MissingWrites {
         }
     }
 
-    /** A queue has the row decided again whenever its peer is idle after an answer or a stream has ended. */
+    /** Queues a row at its holders. Each queue decides the row again as soon as its peer can be sent a request. */
     private void queueAtHolders(MissingWrite row) {
         row.unaskedHolders().forEach(peer -> syncs.with(peer).waiting().addMissing(historyOf(row.origin)));
     }

@@ -78,10 +78,10 @@ public final class PeerSync implements Conversation {
     private boolean isProbeWaiting;
 
     /** Null as long as the connection has carried only pushes and regular rounds between equal nodes. */
-    private @Nullable Repairs repairs;
+    private @Nullable Extras extras;
 
     /** The state of requests outside regular rounds. Created on demand, since most connections never need it. */
-    private record Repairs(
+    private record Extras(
             PeerRequests waiting,
             IncomingStreams incoming,
             OutgoingStreams outgoing,
@@ -94,7 +94,7 @@ public final class PeerSync implements Conversation {
         this.context = parts.context();
         DivergenceChecks ofLastConnection = parts.divergedPeers().take(link.peer());
         if (ofLastConnection != null) {
-            repairs = newRepairs(ofLastConnection);
+            extras = newExtras(ofLastConnection);
         }
     }
 
@@ -128,16 +128,16 @@ public final class PeerSync implements Conversation {
 
     /** Sends the most urgent request that waits, other than a repair, if the phase is {@code IDLE}. */
     void sendNextRequest() {
-        if (repairs != null) {
-            repairs.waiting.sendNext();
+        if (extras != null) {
+            extras.waiting.sendNext();
         }
     }
 
     /** Sends the requests that follow from a message of the peer, or else the most urgent one that waits. */
     void sendAfterMessage(List<DigestRequest> followUps) {
         tryRequest(followUps);
-        if (repairs != null) {
-            repairs.waiting.sendNextWithRepairsFirst();
+        if (extras != null) {
+            extras.waiting.sendNextWithRepairsFirst();
         }
     }
 
@@ -280,7 +280,7 @@ public final class PeerSync implements Conversation {
     /** Returns whether this node awaits an answer or a piece with entries from the peer. */
     boolean isFetchingEntries() {
         return (isAwaitingAnswer() && requestsEntries())
-                || (repairs != null && streams().hasStateStreams());
+                || (extras != null && streams().hasStateStreams());
     }
 
     /** Ends the wait for an answer. Returns the topics that the exchange was about because they were due. */
@@ -303,7 +303,7 @@ public final class PeerSync implements Conversation {
         }
         parts.sources().onExchangeEnded(this);
         requests = List.of();
-        return repairs == null ? Set.of() : repairs.waiting.onAnswer();
+        return extras == null ? Set.of() : extras.waiting.onAnswer();
     }
 
     /**
@@ -312,7 +312,7 @@ public final class PeerSync implements Conversation {
      */
     List<DigestRequest> afterAnswer(List<DigestRequest> followUps) {
         parts.sources().releaseFinished(this, followUps);
-        return repairs == null ? followUps : repairs.incoming.deferIfSketching(followUps);
+        return extras == null ? followUps : extras.incoming.deferIfSketching(followUps);
     }
 
     /**
@@ -355,7 +355,7 @@ public final class PeerSync implements Conversation {
         Consumer<String> own = topic -> backlogs.add(new Backlog(topic, peer(), context.self()));
         link.pushes().topicsBehindSince(sinceMillis).forEach(ofPeer);
         parts.sources().topicsBehindSince(this, sinceMillis).forEach(own);
-        if (repairs != null) {
+        if (extras != null) {
             outgoing().topicsStreamedSince(sinceMillis, context.nowMillis()).forEach(ofPeer);
             streams().topicsStreamedSince(sinceMillis).forEach(own);
         }
@@ -389,7 +389,7 @@ public final class PeerSync implements Conversation {
         if (isAwaitingAnswer() || isProbeWaiting || !waitingRounds.isEmpty()) {
             return false;
         }
-        return repairs == null
+        return extras == null
                 || (waiting().isEmpty()
                         && !streams().hasStateStreams()
                         && !outgoing().isActive(context.nowMillis())
@@ -401,7 +401,7 @@ public final class PeerSync implements Conversation {
         requests = requests.stream()
                 .filter(request -> !request.topic().equals(topic))
                 .toList();
-        if (repairs != null) {
+        if (extras != null) {
             waiting().forget(topic);
             streams().forget(topic);
             digests().forget(topic);
@@ -412,7 +412,7 @@ public final class PeerSync implements Conversation {
     @Override
     public void close() {
         parts.sources().onClosed(this);
-        if (repairs != null) {
+        if (extras != null) {
             waiting().onClosed();
             parts.divergedPeers().keep(peer(), divergences());
         }
@@ -429,45 +429,45 @@ public final class PeerSync implements Conversation {
     }
 
     PeerRequests waiting() {
-        return repairs().waiting;
+        return extras().waiting;
     }
 
     /** See {@link DueTopics#leftToPeer}. */
     @Nullable
     Digest leftToFetch(String topic) {
-        return repairs == null ? null : waiting().dueTopics().leftToPeer(topic);
+        return extras == null ? null : waiting().dueTopics().leftToPeer(topic);
     }
 
     IncomingStreams streams() {
-        return repairs().incoming;
+        return extras().incoming;
     }
 
     OutgoingStreams outgoing() {
-        return repairs().outgoing;
+        return extras().outgoing;
     }
 
     DigestMemory digests() {
-        return repairs().digests;
+        return extras().digests;
     }
 
     DivergenceChecks divergences() {
-        return repairs().divergences;
+        return extras().divergences;
     }
 
     /** Returns null if the peer's state of this topic has never been checked. Allocates nothing, for each push. */
     DivergenceChecks.@Nullable Check findDivergenceCheck(String topic) {
-        return repairs == null ? null : divergences().find(topic);
+        return extras == null ? null : divergences().find(topic);
     }
 
-    private Repairs repairs() {
-        if (repairs == null) {
-            repairs = newRepairs(new DivergenceChecks());
+    private Extras extras() {
+        if (extras == null) {
+            extras = newExtras(new DivergenceChecks());
         }
-        return repairs;
+        return extras;
     }
 
-    private Repairs newRepairs(DivergenceChecks divergences) {
-        return new Repairs(
+    private Extras newExtras(DivergenceChecks divergences) {
+        return new Extras(
                 new PeerRequests(this, parts),
                 new IncomingStreams(this, parts),
                 new OutgoingStreams(),

@@ -237,13 +237,14 @@ public final class PeerSyncs implements PullRequests {
     /** Streams the dropped values of each owner that has returned, from that owner or from another peer. */
     public void restoreOwnedValues(OpenTopic topic) {
         topic.droppedValues().beginAttempt().forEach(request -> {
-            List<NodeId> sources = request instanceof DroppedValues.FromOwner from && peers.contains(from.owner())
+            List<NodeId> candidates = request instanceof DroppedValues.FromOwner from && peers.contains(from.owner())
                     ? List.of(from.owner())
                     : topic.recipients().all().stream()
                             .filter(links::isConnected)
                             .toList();
-            PeerSync sync =
-                    sources.isEmpty() ? null : with(sources.get(context.random().nextInt(sources.size())));
+            PeerSync sync = candidates.isEmpty()
+                    ? null
+                    : with(candidates.get(context.random().nextInt(candidates.size())));
             if (sync != null
                     && sync.phase() != PeerSync.Phase.CONNECTING
                     && !sync.streams().hasStateStream(topic.name())) {

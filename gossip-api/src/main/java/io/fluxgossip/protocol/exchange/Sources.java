@@ -129,7 +129,7 @@ public final class Sources {
         Inflow inflow = inflows.of(source);
         return inflow == null
                 ? !source.streams().hasStalled(topic, patienceMillis)
-                : inflow.isAdvancing(context.nowMillis());
+                : inflow.isTrusted(context.nowMillis());
     }
 
     boolean isSource(String topic, PeerSync sync) {
@@ -196,7 +196,7 @@ public final class Sources {
         return sync.isAwaitingAnswer()
                 && (inflow == null
                         ? sync.roundTripMillis() < sync.usualAnswerMillis()
-                        : inflow.isAdvancing(context.nowMillis()));
+                        : inflow.isTrusted(context.nowMillis()));
     }
 
     // Pushes over busy connections
@@ -232,10 +232,14 @@ public final class Sources {
         return isSecondSource;
     }
 
-    /** Tells the sender how far it can skip. A stream yields to it, since pushes cannot be cancelled. */
+    /**
+     * Handles pushed bulk that this node holds already, and returns whether another peer is to go on pushing the
+     * history instead. The query carries this node's watermark, to which the sender skips. A stream yields to the
+     * pushes, since those cannot be cancelled.
+     */
     private boolean onRepeatedBulk(Inflow inflow, OpenTopic topic, HistoryId history) {
         query(inflow, history);
-        if (!inflow.isAdvancing(context.nowMillis()) || extending(history) != null) {
+        if (!inflow.isTrusted(context.nowMillis()) || extending(history) != null) {
             return true;
         }
         inflow.backlog.pushed.add(history);
@@ -263,7 +267,7 @@ public final class Sources {
 
     private @Nullable Inflow extending(HistoryId history) {
         for (Inflow inflow : inflows.all()) {
-            if (inflow.backlog.pushed.contains(history) && inflow.isAdvancing(context.nowMillis())) {
+            if (inflow.backlog.pushed.contains(history) && inflow.isTrusted(context.nowMillis())) {
                 return inflow;
             }
         }
@@ -283,7 +287,7 @@ public final class Sources {
         }
         return inflows.all().stream()
                 .filter(inflow ->
-                        inflow.mayPush(new HistoryId(topic.name(), origin)) && inflow.isAdvancing(context.nowMillis()))
+                        inflow.mayPush(new HistoryId(topic.name(), origin)) && inflow.isTrusted(context.nowMillis()))
                 .filter(inflow -> !topic.holders().lacks(inflow.sync.peer())
                         && nodes.capabilitiesOf(inflow.sync.peer()).offers())
                 .findFirst()
@@ -301,7 +305,7 @@ public final class Sources {
     /** Returns the origins of a topic whose histories pushes over busy connections are extending. */
     private List<NodeId> pushedOrigins(String topic) {
         return inflows.all().stream()
-                .filter(inflow -> inflow.isAdvancing(context.nowMillis()))
+                .filter(inflow -> inflow.isTrusted(context.nowMillis()))
                 .flatMap(inflow -> inflow.backlog.pushed.stream())
                 .filter(history -> history.topic().equals(topic))
                 .map(HistoryId::origin)
