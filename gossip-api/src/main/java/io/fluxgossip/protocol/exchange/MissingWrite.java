@@ -129,10 +129,15 @@ final class MissingWrite {
         }
     }
 
+    /** Records a request. One to a peer that is no holder stands in for all of them. */
     void onRequested(NodeId peer, long retryMillis) {
         requests++;
-        holders.computeIfPresent(
-                peer, (same, holder) -> holder.evidence == Evidence.GUESSED ? null : holder.asked(true));
+        if (holders.containsKey(peer)) {
+            holders.computeIfPresent(
+                    peer, (same, holder) -> holder.evidence == Evidence.GUESSED ? null : holder.asked(true));
+        } else {
+            holders.replaceAll((silent, holder) -> holder.asked(true));
+        }
         enter(State.REQUESTED, retryMillis);
     }
 

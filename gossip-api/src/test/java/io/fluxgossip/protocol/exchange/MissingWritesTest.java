@@ -293,6 +293,17 @@ class MissingWritesTest {
     }
 
     @Test
+    void standInsThatDoNotHelpAreAskedAsRarelyAsAHolder() {
+        unhelpful.addAll(List.of(B, C));
+        offer(A, 9);
+        advance(60_000);
+
+        assertThat(asked)
+                .extracting(request -> request.millis / USUAL_MILLIS)
+                .containsExactly(0L, 1L, 2L, 3L, 4L, 6L, 10L, 18L, 26L, 34L, 42L, 50L);
+    }
+
+    @Test
     void requestsThatDoNotHelpBecomeRarerAndEndAlthoughTheGapIsReportedAgain() {
         unhelpful.add(A);
         for (int report = 0; report < 20; report++) {
