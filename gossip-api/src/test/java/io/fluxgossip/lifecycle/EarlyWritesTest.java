@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
@@ -31,8 +32,10 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.test.scheduler.VirtualTimeScheduler;
 import reactor.util.function.Tuple2;
 
@@ -254,6 +257,39 @@ class EarlyWritesTest {
 
             assertThat(later).succeedsWithin(LIMIT);
             assertThat(topic.keys()).containsOnly("first", "later");
+        }
+
+        @Test
+        void endlessPutAllDelaysLaterWritesForFiveSecondsAtMost() {
+            Disposable feed =
+                    topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
+            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+            await(() -> topic.containsKey("k"));
+            time.advanceTimeBy(ofSeconds(5));
+
+            assertThat(later).succeedsWithin(LIMIT);
+            feed.dispose();
+        }
+
+        @Test
+        void putAllOfAPublisherThatNeverPausesKeepsNoTurn() {
+            Sinks.Many<Map.Entry<String, String>> feed = Sinks.many().unicast().onBackpressureBuffer();
+            // Each write makes the publisher emit the next element, so one is always queued.
+            Disposable echo = topic.changes(Watch.keys("k"))
+                    .filter(Change.Put.class::isInstance)
+                    .doOnNext(change -> feed.emitNext(Map.entry("k", "v"), Sinks.EmitFailureHandler.FAIL_FAST))
+                    .contextWrite(GossipNode.INLINE)
+                    .subscribe();
+            topic.putAll(feed.asFlux()).subscribe(null, closed -> {});
+            feed.emitNext(Map.entry("k", "v"), Sinks.EmitFailureHandler.FAIL_FAST);
+            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(later).succeedsWithin(LIMIT);
+            echo.dispose();
         }
 
         @Test

@@ -174,10 +174,15 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
      * publisher that emits within {@code request} thus fills a whole batch before that is written.
      */
     private void writeOrRequestNext() {
+        boolean hasJustRequested = false;
         while (!isWriting && !isTerminated) {
             boolean wasUpstreamDone = isUpstreamDone; // read before the queue, so that no last element is missed
             List<W> batch = pollBatch();
             if (!batch.isEmpty()) {
+                if (!hasJustRequested) {
+                    series.onQueuedBatch();
+                }
+                hasJustRequested = false;
                 writeBatch(batch);
             } else if (wasUpstreamDone) {
                 terminate(failure);
@@ -185,11 +190,13 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
                 int demand = writtenSinceRequest;
                 writtenSinceRequest = 0;
                 series.request(upstream(), demand);
+                hasJustRequested = true;
             } else {
-                break;
+                series.pause();
+                return;
             }
         }
-        if (!isWriting) {
+        if (isTerminated && !isWriting) {
             series.pause();
         }
     }

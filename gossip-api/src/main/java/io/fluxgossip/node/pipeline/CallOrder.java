@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -158,19 +161,24 @@ final class CallOrder {
     }
 
     /**
-     * The batches of one {@code putAll} or {@code publishAll}. A batch that has waited here keeps the turn for those
-     * that follow without a pause. So the elements that were at hand are written before later calls of the thread, and
-     * before the node closes, as if the first batch had not waited.
+     * The batches of one {@code putAll} or {@code publishAll}. A batch that has waited here keeps the turn for the
+     * elements that are at hand: those that were queued meanwhile, and those that the publisher emits within a request.
+     * So they are written before later calls of the thread, and before the node closes, as if the first batch had not
+     * waited.
      */
     final class Series {
 
-        private record Turn(Caller caller, OrderedGate gate) {}
+        /** Longest time for which a turn is kept, since a publisher may be endless, and events may wait for room. */
+        private static final long MAX_TURN_MILLIS = 5_000;
 
-        private volatile @Nullable Turn turn;
+        private record Turn(Caller caller, OrderedGate gate, Disposable.Swap limit) {}
+
+        private final AtomicReference<@Nullable Turn> turn = new AtomicReference<>();
+        private volatile boolean hasWrittenQueued;
         private volatile boolean isDelayed;
 
         boolean hasTurn() {
-            return turn != null;
+            return turn.get() != null;
         }
 
         /** Returns whether a batch waits, or has the turn. */
@@ -182,14 +190,17 @@ final class CallOrder {
         <T> Mono<T> takingTurn(Caller caller, Mono<T> batch) {
             isDelayed = true;
             return Mono.defer(() -> {
-                turn = new Turn(caller, closeGate(caller));
+                Turn taken = new Turn(caller, closeGate(caller), Disposables.swap());
+                hasWrittenQueued = false;
+                turn.set(taken);
+                taken.limit.update(loop.schedule(this::pause, MAX_TURN_MILLIS));
                 return batch;
             });
         }
 
         /** Requests elements, which may run the publisher. */
         void request(Subscription publisher, long count) {
-            Turn current = turn;
+            Turn current = turn.get();
             if (current == null) {
                 publisher.request(count);
             } else {
@@ -200,12 +211,20 @@ final class CallOrder {
             }
         }
 
-        /** Gives up the turn, since no element is at hand. Called while no batch is being written. */
+        /** Announces a batch of elements that the publisher has emitted by itself. Only the first one has the turn. */
+        void onQueuedBatch() {
+            if (hasWrittenQueued) {
+                pause();
+            }
+            hasWrittenQueued = true;
+        }
+
+        /** Gives up the turn. */
         void pause() {
-            Turn ended = turn;
-            turn = null;
+            Turn ended = turn.getAndSet(null);
             isDelayed = false;
             if (ended != null) {
+                ended.limit.dispose();
                 ended.gate.open();
             }
         }
