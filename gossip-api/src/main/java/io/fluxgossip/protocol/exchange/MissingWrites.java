@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.exchange;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.exchange.MissingWrite.Evidence;
 import io.fluxgossip.protocol.exchange.MissingWrite.State;
@@ -194,8 +195,9 @@ final class MissingWrites {
                 .toList();
         if (!idle.isEmpty()) {
             PeerSync standIn = idle.get(context.random().nextInt(idle.size()));
-            stuck.forEach(row -> standIn.waiting().addMissing(historyOf(row.origin)));
-            standIn.sendNextRequest();
+            context.count(Counter.GAP_PULLS, 1);
+            standIn.tryRequest(
+                    List.of(request(stuck.stream().map(row -> row.origin).toList(), standIn)));
         }
     }
 
@@ -225,7 +227,7 @@ final class MissingWrites {
         MissingWrite row = rows.get(origin);
         return row != null
                 && row.state() == State.DUE
-                && !row.hasHolder(holder -> holder.peer().equals(peer) && holder.isAsked())
+                && row.hasHolder(holder -> holder.peer().equals(peer) && !holder.isAsked())
                 && !sources.contest().isMuchSlower(peer, historyOf(origin));
     }
 

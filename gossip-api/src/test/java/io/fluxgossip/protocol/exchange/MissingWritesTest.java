@@ -272,6 +272,15 @@ class MissingWritesTest {
     }
 
     @Test
+    void holderWhoseWritesHaveAllArrivedIsNotAskedForThoseOfAnother() {
+        offer(A, 5);
+        offer(B, 9);
+        answer(A, entries(run(0, 5), false));
+
+        assertThat(asked).containsExactly(fragment(0, A, 0), fragment(0, B, 5));
+    }
+
+    @Test
     void nextHolderIsAskedAtOnceIfAnAnswerDoesNotHelp() {
         offer(A, 9);
         offer(B, 9);
