@@ -41,8 +41,14 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
      *
      * @param possibly the earlier writes that may have reached the writer
      * @param certainly the earlier writes that the writer is known to have held
+     * @param possiblyRemoved the items that the write replaces if they arrive while it waits for the check of its topic
      */
-    private record Effect(Set<String> carried, Set<String> removed, Set<Write> possibly, Set<Write> certainly) {}
+    private record Effect(
+            Set<String> carried,
+            Set<String> removed,
+            Set<Write> possibly,
+            Set<Write> certainly,
+            Set<String> possiblyRemoved) {}
 
     ItemChecker(World world, String name, Action action) {
         super(world, name);
@@ -89,6 +95,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         String item = action == Action.WRITE_SET ? "e" + step.amount() % 3 : "v" + (100 + writes.size());
         Set<String> carried = new TreeSet<>(isRemoval ? Set.of() : Set.of(item));
         Set<String> removed = new TreeSet<>(seen);
+        boolean replacesAll = action != Action.WRITE_SET;
         Mono<Version> call;
         if (action == Action.WRITE_SET) {
             SetTopic<String, String> set = (SetTopic<String, String>) topic;
@@ -100,6 +107,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         } else {
             MergingTopic<String, String> merged = (MergingTopic<String, String>) topic;
             boolean isMerge = step.amount() % 5 > 2;
+            replacesAll = isRemoval || !isMerge;
             carried.addAll(isMerge ? seen : Set.of());
             removed.removeAll(carried);
             call = isRemoval ? merged.remove(key) : isMerge ? merged.merge(key, item) : merged.put(key, item);
@@ -107,10 +115,14 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         if (isRemoval && removed.isEmpty()) {
             return;
         }
-        Effect effect = new Effect(carried, removed, new HashSet<>(), new HashSet<>());
+        Effect effect = new Effect(carried, removed, new HashSet<>(), new HashSet<>(), new TreeSet<>());
         for (Write earlier : writes) {
             if (earlier.key.equals(key) && world.mayHaveReached(earlier.writer, earlier.at, instance)) {
                 effect.possibly.add(earlier);
+                // A waiting write "replaces the values that have arrived meanwhile".
+                if (replacesAll && mayWriteAfterFetching(instance)) {
+                    effect.possiblyRemoved.addAll(effect(earlier).carried);
+                }
             }
             if (earlier.key.equals(key) && earlier.holders.containsKey(instance) && !mayHaveEnded(instance, earlier)) {
                 effect.certainly.add(earlier);
@@ -172,6 +184,7 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         return writesOf(write.key)
                 .filter(later -> effect(later).possibly.contains(write))
                 .anyMatch(later -> effect(later).removed.contains(item)
+                        || effect(later).possiblyRemoved.contains(item)
                         || (action == Action.WRITE_MERGED
                                 && effect(later).carried.contains(item)
                                 && mayHaveEnded(instance, later)));

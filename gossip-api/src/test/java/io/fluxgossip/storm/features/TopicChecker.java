@@ -211,6 +211,11 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         topic.ready().subscribe(null, closed -> {}, () -> onReady(instance, before));
     }
 
+    /** "Writes to a topic that can be held back wait for its check, which takes as long as fetching the topic." */
+    final boolean mayWriteAfterFetching(Instance instance) {
+        return world.isStrict() && !ready.contains(instance);
+    }
+
     /** "Completes when this node holds what the other members held when it opened the topic". */
     private void onReady(Instance instance, Map<Instance, List<Write>> before) {
         ready.add(instance);

@@ -196,6 +196,10 @@ final class World implements AutoCloseable {
         return reached.contains(to.number);
     }
 
+    boolean isStrict() {
+        return plan.seed() % 2 == 0;
+    }
+
     /** Whether the node should open this topic and has not done so. */
     boolean shouldOpen(Instance instance, String topic) {
         return !instance.topics.containsKey(topic)
@@ -292,8 +296,8 @@ final class World implements AutoCloseable {
 
     void start(int number) {
         MeterRegistry meters = new SimpleMeterRegistry();
-        UnaryOperator<NodeSpec> settings = spec -> settings(
-                (plan.seed() % 2 == 0 ? spec.strict() : spec).meters(meters).seeds(seedsOf(number)), number);
+        UnaryOperator<NodeSpec> settings = spec ->
+                settings((isStrict() ? spec.strict() : spec).meters(meters).seeds(seedsOf(number)), number);
         String name = Step.nameOf(number);
         GossipNode node = number == 1 || latest.containsKey(number)
                 ? cluster.restart(name, settings)
