@@ -56,6 +56,8 @@ record RestartHistory(
     }
 
     long pauseMillis(long nowMillis) {
-        return runs == 0 ? 0 : Math.max(0, endMillis + BACKOFF.millis(runs - 1) - nowMillis);
+        // Both times are rounded down, so different ones can be almost a millisecond closer than they seem.
+        long passedMillis = Math.max(0, nowMillis - endMillis - 1);
+        return runs == 0 ? 0 : Math.max(0, BACKOFF.millis(runs - 1) - passedMillis);
     }
 }
