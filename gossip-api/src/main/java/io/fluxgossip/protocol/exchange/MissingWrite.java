@@ -12,6 +12,7 @@ import java.util.function.Predicate;
  */
 final class MissingWrite {
 
+    /** What the row is waiting for. */
     enum State {
         /** A push is probably on its way. */
         AWAITING_PUSH,
