@@ -188,7 +188,7 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
 
     @Override
     public double behindMillis() {
-        return Math.max(wholeTopic.lagMillis(), super.behindMillis());
+        return Math.max((double) wholeTopic.lagMillis(), super.behindMillis());
     }
 
     @Override
