@@ -2,7 +2,6 @@ package io.fluxgossip.access;
 
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -26,10 +25,5 @@ public final class Access {
         Function<Object, ?> reader = READERS.get(object.getClass());
         return kind.cast(
                 Objects.requireNonNull(reader, "its type has registered").apply(object));
-    }
-
-    /** Returns the parts of an object; empty if its type has not registered, as one of the application. */
-    public static <P> Optional<P> partsIfRegistered(Object object, Class<P> kind) {
-        return READERS.containsKey(object.getClass()) ? Optional.of(parts(object, kind)) : Optional.empty();
     }
 }

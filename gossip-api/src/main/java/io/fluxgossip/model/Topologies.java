@@ -1,6 +1,5 @@
 package io.fluxgossip.model;
 
-import io.fluxgossip.access.Access;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -133,10 +133,12 @@ final class Topologies {
      * degrees of 3 and more such sums behave like a uniform draw (Robinson and Wormald, <i>Almost all regular graphs
      * are Hamiltonian</i>, 1994).
      */
-    record RandomRegular(int degree) implements Topology {
+    record RandomRegular(int degree) implements Topology, IntSupplier {
 
-        static {
-            Access.register(RandomRegular.class, RandomRegular::degree);
+        /** Returns the degree, for the protocol, which cannot see this class. */
+        @Override
+        public int getAsInt() {
+            return degree;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.fluxgossip.protocol.broadcast;
 
-import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination.Tree;
 import io.fluxgossip.model.Entry;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -389,6 +389,7 @@ final class PushTree extends Strategy {
 
     /** Returns the degree of a {@link Topology#randomRegular}; 0 for any other topology. */
     private static int randomDegree(Topology overlay) {
-        return Access.partsIfRegistered(overlay, Integer.class).orElse(0);
+        boolean isRandom = Topology.randomRegular(2).getClass().isInstance(overlay);
+        return isRandom ? ((IntSupplier) overlay).getAsInt() : 0;
     }
 }
