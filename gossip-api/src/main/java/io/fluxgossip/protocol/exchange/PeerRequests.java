@@ -45,7 +45,6 @@ final class PeerRequests {
     PeerRequests(PeerSync sync, SyncParts parts) {
         this.sync = sync;
         this.parts = parts;
-
         this.retry = new Alarm(
                 parts.context(),
                 Timer.of(Timer.Kind.RETRY, sync.peer(), sync.link().number()));
@@ -202,7 +201,6 @@ final class PeerRequests {
 
     /** Returns the topics that the answered exchange was about because they were due. */
     Set<String> onAnswer() {
-
         return dueTopics.onAnswered();
     }
 

@@ -49,11 +49,6 @@ public final class Topics {
         return byName.keySet();
     }
 
-    /** Returns the timestamp up to which each write of an origin to an open topic is held, superseded or refused. */
-    public long knownUpTo(String topic, NodeId origin) {
-        return get(topic).replica().knownUpTo(origin);
-    }
-
     /** Returns the names of the open topics that a peer may read. */
     public List<String> namesReadableBy(NodeId peer) {
         return byName.values().stream()
