@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.sketch.IncomingStateSketch;
-import io.fluxgossip.protocol.topic.StateSum;
+import io.fluxgossip.protocol.store.StateSum;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

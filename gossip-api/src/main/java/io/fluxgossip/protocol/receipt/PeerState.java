@@ -8,7 +8,7 @@ import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Occupancy;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.StateSum;
+import io.fluxgossip.protocol.store.StateSum;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

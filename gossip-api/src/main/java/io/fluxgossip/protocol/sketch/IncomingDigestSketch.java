@@ -7,7 +7,7 @@ import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.StateSum;
+import io.fluxgossip.protocol.store.StateSum;
 import java.util.List;
 import java.util.NavigableMap;
 

@@ -27,6 +27,7 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.MemberKnowledge;
 import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.store.StateSum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -23,7 +23,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.StateSum;
+import io.fluxgossip.protocol.store.StateSum;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.message.Summary;
-import io.fluxgossip.protocol.topic.StateSum;
+import io.fluxgossip.protocol.store.StateSum;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.fluxgossip.protocol.topic;
+package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.protocol.message.DigestRequest;
 
