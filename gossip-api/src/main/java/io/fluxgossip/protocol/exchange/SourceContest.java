@@ -47,8 +47,8 @@ final class SourceContest {
     /** If more connections are busy, the bottleneck is this node's own line, to which a trial would only add. */
     private static final int MAX_INFLOWS_FOR_TRIAL = 2;
 
-    /** Time after which another peer is first tried. The pause is four times as long after each trial. */
-    private static final long FIRST_TRIAL_MILLIS = 3_000;
+    /** Time after which another peer is first tried. The pause is eight times as long after each trial. */
+    private static final long FIRST_TRIAL_MILLIS = 1_500;
 
     private static final long MAX_TRIAL_PAUSE_MILLIS = 48_000;
 
@@ -80,6 +80,8 @@ final class SourceContest {
     static final class Standing {
         private long measuredSinceMillis;
         private long measuredBytes;
+        private int largestMessageBytes;
+        private long lastMessageMillis;
         private long trialPauseMillis = FIRST_TRIAL_MILLIS;
         private long slowUntilMillis;
 
@@ -87,8 +89,18 @@ final class SourceContest {
             measuredSinceMillis = nowMillis;
         }
 
-        void onBytes(int bytes) {
+        void onMessage(int bytes, long nowMillis) {
             measuredBytes += bytes;
+            largestMessageBytes = Math.max(largestMessageBytes, bytes);
+            lastMessageMillis = nowMillis;
+        }
+
+        /** Returns the size of the largest message so far; unlimited while one is taking more than twice as long. */
+        private long largestMessageBytes(long nowMillis) {
+            long arrivingBytes = measuredBytes
+                    * (nowMillis - lastMessageMillis)
+                    / Math.max(1, lastMessageMillis - measuredSinceMillis);
+            return arrivingBytes > 2L * largestMessageBytes ? Long.MAX_VALUE : largestMessageBytes;
         }
 
         boolean isGivenUp(long nowMillis) {
@@ -104,7 +116,7 @@ final class SourceContest {
             double speed = (double) measuredBytes / (nowMillis - measuredSinceMillis);
             measuredBytes = 0;
             measuredSinceMillis = nowMillis;
-            trialPauseMillis = Math.min(MAX_TRIAL_PAUSE_MILLIS, 4 * trialPauseMillis);
+            trialPauseMillis = Math.min(MAX_TRIAL_PAUSE_MILLIS, 8 * trialPauseMillis);
             return speed;
         }
 
@@ -203,7 +215,7 @@ final class SourceContest {
         // A trial transfers at least one entry twice. With large entries it waits until the source has delivered about
         // four times the largest entry, so that the repetition costs a quarter at most.
         if (source == null
-                || topic.config().limits().maxEntryBytes()
+                || Math.min(topic.config().limits().maxEntryBytes(), source.largestMessageBytes(now))
                         > source.measuredBytes / 4 + 2L * context.config().deltaBytes()) {
             return false;
         }
