@@ -71,13 +71,7 @@ public final class LackingWrites implements WriteTransfer {
 
     @Override
     public void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
-        SortedSet<Version> versions = lacking.stream()
-                .filter(write -> !isWaitingToBePushed(peer, topic, write.version()))
-                .limit(DigestRequest.Writes.MOST)
-                .flatMap(write -> Stream.ofNullable(topic.replica().heldWrites().lastWriteOf(write.keyHash())))
-                .map(HashedWrite::version)
-                .collect(Collectors.toCollection(() ->
-                        new TreeSet<>(Comparator.comparing(Version::origin).thenComparingLong(Version::timestamp))));
+        SortedSet<Version> versions = currentVersions(peer, topic, lacking);
         if (versions.isEmpty()) {
             return;
         }
@@ -93,15 +87,41 @@ public final class LackingWrites implements WriteTransfer {
                 outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
             } else {
                 // The peer knows whether these writes are on their way.
-                repairs.offerOnce(
-                        PeerSync.of(link),
+                offerVersions(
+                        link,
                         topic,
                         versions.stream()
                                 .limit(Math.max(1, entries.runs().size()))
                                 .toList());
-                PeerSync.of(link).waiting().sendNextWithRepairsFirst();
             }
         }
+    }
+
+    @Override
+    public void offer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
+        SortedSet<Version> versions = currentVersions(peer, topic, lacking);
+        PeerLink link = syncs.with(peer).link();
+        if (!versions.isEmpty() && link.isUp()) {
+            offerVersions(link, topic, versions);
+        }
+    }
+
+    private void offerVersions(PeerLink link, OpenTopic topic, Collection<Version> versions) {
+        repairs.offerOnce(PeerSync.of(link), topic, versions);
+        PeerSync.of(link).waiting().sendNextWithRepairsFirst();
+    }
+
+    /**
+     * Returns the versions that the keys have now, as many as one request can name, without those about to be pushed.
+     */
+    private SortedSet<Version> currentVersions(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
+        return lacking.stream()
+                .filter(write -> !isWaitingToBePushed(peer, topic, write.version()))
+                .limit(DigestRequest.Writes.MOST)
+                .flatMap(write -> Stream.ofNullable(topic.replica().heldWrites().lastWriteOf(write.keyHash())))
+                .map(HashedWrite::version)
+                .collect(Collectors.toCollection(() ->
+                        new TreeSet<>(Comparator.comparing(Version::origin).thenComparingLong(Version::timestamp))));
     }
 
     private boolean isWaitingToBePushed(NodeId peer, OpenTopic topic, Version version) {

@@ -79,11 +79,11 @@ final class KeyComparison {
         return state.dueOwners().isEmpty() ? 0 : Hashing.hash(state.writer().life());
     }
 
-    /** Returns the checksums of the page that begins at the position {@code from}. */
-    static KeyRanges createPage(OpenTopic topic, long from) {
+    /** Returns the checksums of the page that begins at {@code from}. Its last range begins before {@code maxEnd}. */
+    static KeyRanges createPage(OpenTopic topic, long from, long maxEnd) {
         Replica replica = topic.replica();
-        long width = widthFor(KEYS_PER_RANGE, replica);
-        int rangeCount = (int) Math.min(KeyRanges.MAX_RANGES, (KeyRanges.POSITIONS - from + width - 1) / width);
+        long width = Math.min(maxEnd - from, widthFor(KEYS_PER_RANGE, replica));
+        int rangeCount = (int) Math.min(KeyRanges.MAX_RANGES, (maxEnd - from + width - 1) / width);
         KeyRanges layout = new KeyRanges(0, from, width, Collections.nCopies(rangeCount, 0L));
         long[] sums = checksums(topic, layout, replica.heldWrites().lastWritesBetween(from, layout.end()));
         return new KeyRanges(

@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * A proof by keys. It has three steps:
@@ -27,6 +28,9 @@ import java.util.Map;
  */
 abstract class KeyProof extends DirectProof {
 
+    /** Number of writes in a <i>sample</i>, which is listed instead of all missing writes while those are late. */
+    static final int SAMPLE_WRITES = 8;
+
     /** With this many missing writes, no further keys are compared until some of the writes have arrived. */
     private static final int MAX_MISSING_WRITES = 16_384;
 
@@ -38,8 +42,6 @@ abstract class KeyProof extends DirectProof {
      * KeyRanges#POSITIONS} at the end.
      */
     long comparedUpTo;
-
-    private boolean hasLastListHelped;
 
     KeyProof(NodeId self, OpenTopic topic) {
         super(self, topic);
@@ -53,6 +55,32 @@ abstract class KeyProof extends DirectProof {
 
     /** Returns whether a listed write need no longer be waited for, given the member's answer about it. */
     abstract boolean isResolved(boolean isLackedByMember);
+
+    /** Records the answer to a list of writes, after the resolved ones have been removed. */
+    abstract void onListAnswered(int listedCount, int resolvedCount);
+
+    /** Returns whether the states are so likely to be equal by now that their checksums are compared before a list. */
+    boolean mayChecksumReplaceList() {
+        return false;
+    }
+
+    /** Records the answer to a request that had only the checksum of the whole state. */
+    void onChecksumCompared(boolean isEqual) {}
+
+    /** Decides at which position the next page ends at the latest. */
+    long choosePageEnd() {
+        return KeyRanges.POSITIONS;
+    }
+
+    /** Returns missing writes at even distances in their order, including the first and the last. */
+    final List<HashedWrite> sample() {
+        List<HashedWrite> all = List.copyOf(missingWrites.values());
+        return all.size() <= SAMPLE_WRITES
+                ? all
+                : IntStream.range(0, SAMPLE_WRITES)
+                        .mapToObj(i -> all.get((int) (i * (all.size() - 1L) / (SAMPLE_WRITES - 1))))
+                        .toList();
+    }
 
     @Override
     void discardEvidence() {
@@ -69,24 +97,19 @@ abstract class KeyProof extends DirectProof {
         return false;
     }
 
-    @Override
-    public final boolean hasLastListHelped() {
-        return hasLastListHelped;
-    }
-
     /** Returns whether the next step is to compare keys. */
-    final boolean isComparing() {
+    boolean isComparing() {
         return comparedUpTo < KeyRanges.POSITIONS && missingWrites.size() < MAX_MISSING_WRITES;
     }
 
     @Override
     public final ReceiptRequest createRequest(long number, int maxBytes, boolean isRetry) {
-        if (!isComparing()) {
+        if (!isComparing() && !mayChecksumReplaceList()) {
             return listRequest(number, createList(maxBytes, isRetry));
         }
         // The first request contains only the checksum of the whole state, which is enough if both are equal.
-        KeyRanges ranges = knowsMemberReplica()
-                ? KeyComparison.createPage(topic, comparedUpTo)
+        KeyRanges ranges = isComparing() && knowsMemberReplica()
+                ? KeyComparison.createPage(topic, comparedUpTo, choosePageEnd())
                 : new KeyRanges(KeyComparison.encodeChecksum(topic.confirmableState()), 0, 1, List.of());
         return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null);
     }
@@ -99,6 +122,9 @@ abstract class KeyProof extends DirectProof {
             return;
         }
         KeyRanges page = request.ranges();
+        if (page != null && page.sums().isEmpty()) {
+            onChecksumCompared(findings.comparedUpTo() == KeyRanges.POSITIONS);
+        }
         if (page != null) {
             missingIn(page, findings).forEach(write -> missingWrites.putIfAbsent(write.keyHash(), write));
             comparedUpTo = Math.min(KeyRanges.POSITIONS, Math.max(comparedUpTo, findings.comparedUpTo()));
@@ -112,7 +138,9 @@ abstract class KeyProof extends DirectProof {
                 resolved++;
             }
         }
-        hasLastListHelped = resolved > 0 && resolved == listed.size();
+        if (!listed.isEmpty()) {
+            onListAnswered(listed.size(), resolved);
+        }
     }
 
     /**

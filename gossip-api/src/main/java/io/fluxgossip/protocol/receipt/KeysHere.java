@@ -8,15 +8,34 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Proves by keys that this node holds the writes of a member. The missing writes are checked as they arrive. If they
  * are late, a request asks whether the member still holds them.
+ *
+ * <p>While a thin line is delivering a backlog, each member would list the keys that are on their way. So the first
+ * page then covers few keys, and the next one is compared only when their writes have arrived. Keys are in the order
+ * of their hashes, so the last of these writes arrives late in the backlog.
  */
 final class KeysHere extends KeyProof {
 
-    KeysHere(NodeId self, OpenTopic topic) {
+    /** Number of positions in the first page during a backlog. */
+    private static final long FIRST_PAGE_POSITIONS = KeyRanges.POSITIONS / 1_024;
+
+    /** Factor by which each further page during a backlog multiplies the compared positions. */
+    private static final int PAGE_GROWTH = 4;
+
+    private final BooleanSupplier isBacklogArriving;
+
+    private boolean isLastPageSmall;
+
+    /** Whether the member no longer held any write of the last list, so that it pays to list all. */
+    private boolean hasLastListHelped;
+
+    KeysHere(NodeId self, OpenTopic topic, BooleanSupplier isBacklogArriving) {
         super(self, topic);
+        this.isBacklogArriving = isBacklogArriving;
     }
 
     @Override
@@ -31,7 +50,7 @@ final class KeysHere extends KeyProof {
 
     @Override
     List<HashedWrite> createList(int maxBytes, boolean isRetry) {
-        return KeyComparison.firstThatFit(missingWrites.values(), maxBytes).stream()
+        return KeyComparison.firstThatFit(hasLastListHelped ? missingWrites.values() : sample(), maxBytes).stream()
                 .map(KeyProof::withoutEndedFlag)
                 .toList();
     }
@@ -43,8 +62,21 @@ final class KeysHere extends KeyProof {
     }
 
     @Override
-    public boolean needsPageOfMember() {
-        return isComparing() && knowsMemberReplica();
+    void onListAnswered(int listedCount, int resolvedCount) {
+        hasLastListHelped = resolvedCount == listedCount;
+    }
+
+    @Override
+    boolean isComparing() {
+        return super.isComparing() && (missingWrites.isEmpty() || !isLastPageSmall);
+    }
+
+    @Override
+    long choosePageEnd() {
+        isLastPageSmall = isBacklogArriving.getAsBoolean();
+        return isLastPageSmall
+                ? Math.min(KeyRanges.POSITIONS, Math.max(FIRST_PAGE_POSITIONS, PAGE_GROWTH * comparedUpTo))
+                : KeyRanges.POSITIONS;
     }
 
     @Override

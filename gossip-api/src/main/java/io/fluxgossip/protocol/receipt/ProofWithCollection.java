@@ -103,11 +103,6 @@ final class ProofWithCollection implements StateProof {
         proof.applyAnswer(request, answer);
     }
 
-    @Override
-    public boolean needsPageOfMember() {
-        return !isCollecting() && proof.needsPageOfMember();
-    }
-
     // The rest concerns only the wrapped proof.
 
     @Override
@@ -121,13 +116,8 @@ final class ProofWithCollection implements StateProof {
     }
 
     @Override
-    public boolean hasLastListHelped() {
-        return proof.hasLastListHelped();
-    }
-
-    @Override
-    public Collection<HashedWrite> writesMissingAtMember() {
-        return proof.writesMissingAtMember();
+    public void repair(NodeId member, WriteTransfer transfer) {
+        proof.repair(member, transfer);
     }
 
     @Override

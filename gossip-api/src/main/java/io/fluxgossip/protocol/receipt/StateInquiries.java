@@ -58,19 +58,11 @@ final class StateInquiries {
     /** Number of exchange intervals after which a write is late if the topic does not push. */
     private static final int LATE_INTERVALS = 10;
 
-    /**
-     * Size of the list of writes in a retry. Until one of these has arrived, a longer list would only fill the line.
-     */
-    private static final int RETRY_LIST_BYTES = 512;
-
     /** Shortest time between two retries while bulk is crossing the line. */
     private static final long BUSY_RETRY_MILLIS = 5_000;
 
     /** Time after which an answer is lost although bulk is crossing the line. */
     private static final long BUSY_ANSWER_MILLIS = 30_000;
-
-    /** Number of members that may list their keys while those are still crossing a slow line. */
-    private static final int FEW_LISTS = 5;
 
     private enum Phase {
         WAITING,
@@ -208,7 +200,11 @@ final class StateInquiries {
             this.member = subject.member();
             this.waits = waits;
             this.topic = waits.open;
-            this.proof = withCollectionIfAsked(StateProof.of(context.self(), topic, subject.direction()));
+            this.proof = withCollectionIfAsked(StateProof.of(
+                    context.self(),
+                    topic,
+                    subject.direction(),
+                    () -> transfer.isReceivingOlderThan(topic, proofStartWallMillis)));
         }
 
         private StateProof withCollectionIfAsked(StateProof direct) {
@@ -230,9 +226,18 @@ final class StateInquiries {
             polls.put(poll, Phase.WAITING);
             if (receipt() == Receipt.NOT_OPEN) {
                 restart(); // The member may have opened the topic since it answered.
+            } else if (!wasAwaited && isAnswerExpected()) {
+                retry.runAt(sentMillis + router.answerMillis());
             } else if (!wasAwaited) {
                 advance();
             }
+        }
+
+        /** Whether the request for an earlier poll is so recent that a new one would only make its answer worthless. */
+        private boolean isAnswerExpected() {
+            return question != null
+                    && !receipt().isRefusal()
+                    && context.nowMillis() < sentMillis + router.answerMillis();
         }
 
         /** The evidence that a member holds this node's writes is kept for the next poll. */
@@ -333,16 +338,7 @@ final class StateInquiries {
 
         /** Sends the request that the proof needs next, or repeats the unanswered one. */
         private void send() {
-            if (question == null
-                    && proof.needsPageOfMember()
-                    && transfer.isReceivingOlderThan(topic, proofStartWallMillis)
-                    && asksManyMembers()) {
-                // Each member would list the keys that are on their way.
-                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
-                retriesSinceProgress = 0;
-                scheduleRetry(0);
-                return;
-            }
+
             sentMillis = context.nowMillis();
             if (proof.needsDigest()) {
                 digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
@@ -357,9 +353,7 @@ final class StateInquiries {
         private ReceiptRouter.Question newQuestion() {
             Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
             long number = router.nextNumber();
-            int maxBytes = retriesSinceProgress > 0 && !proof.hasLastListHelped()
-                    ? RETRY_LIST_BYTES
-                    : KeyComparison.maxListBytes(context, links.up(member));
+            int maxBytes = KeyComparison.maxListBytes(context, links.up(member));
             ReceiptRequest request = topic.mayRead(member)
                     ? proof.createRequest(number, maxBytes, /* isRetry= */ retriesSinceProgress > 0)
                     : new ReceiptRequest(number, topic.name(), context.self(), 0);
@@ -379,14 +373,6 @@ final class StateInquiries {
             return proof.isAwaitingArrivals()
                     ? transfer.isReceiving(topic)
                     : question != null && question.sentTo.stream().anyMatch(transfer::isLineBusy);
-        }
-
-        private boolean asksManyMembers() {
-            return inquiries.keySet().stream()
-                            .filter(other ->
-                                    other.topic().equals(subject.topic()) && other.direction() == subject.direction())
-                            .count()
-                    > FEW_LISTS;
         }
 
         private void onAnswer(ReceiptAnswer answer) {
@@ -467,7 +453,7 @@ final class StateInquiries {
                     topic.mode().pushes() ? topic.windowMillis(true) : LATE_INTERVALS * topic.intervalMillis();
             boolean isBehind = receipt() == Receipt.BEHIND || receipt() == Receipt.GAP;
             if (isBehind && context.nowMillis() - progressMillis > usualDelayMillis) {
-                transfer.push(member, topic, proof.writesMissingAtMember());
+                proof.repair(member, transfer);
             }
             send();
         }

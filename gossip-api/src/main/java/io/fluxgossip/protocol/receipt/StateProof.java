@@ -10,6 +10,7 @@ import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 interface StateProof {
 
-    /** Returns a proof by keys, or by watermarks for an event topic. */
-    static StateProof of(NodeId self, OpenTopic topic, Inquiry direction) {
+    /**
+     * Returns a proof by keys, or by watermarks for an event topic.
+     *
+     * @param isBacklogArriving whether a slow line is still delivering writes from before the proof began
+     */
+    static StateProof of(NodeId self, OpenTopic topic, Inquiry direction, BooleanSupplier isBacklogArriving) {
         if (topic.replica().holdsEvents()) {
             return WatermarkProof.of(self, topic, direction);
         }
-        return direction == Inquiry.MEMBER_HOLDS_OURS ? new KeysAtMember(self, topic) : new KeysHere(self, topic);
+        return direction == Inquiry.MEMBER_HOLDS_OURS
+                ? new KeysAtMember(self, topic)
+                : new KeysHere(self, topic, isBacklogArriving);
     }
 
     /** Begins a proof for the current state. Evidence from the last proof is used as far as it still applies. */
@@ -55,24 +62,12 @@ interface StateProof {
 
     boolean usesWatermarks();
 
-    /** Returns whether the last answer to a list of writes has resolved all of them. */
-    default boolean hasLastListHelped() {
-        return false;
-    }
-
     // If the member is the target
 
-    /** Returns the writes of this node that the member has not confirmed. */
-    default Collection<HashedWrite> writesMissingAtMember() {
-        return List.of();
-    }
+    /** Sends or offers the writes that the member has reported as missing. */
+    default void repair(NodeId member, WriteTransfer transfer) {}
 
     // If this node is the target
-
-    /** Returns whether the next answer would list the keys in which the member is ahead. */
-    default boolean needsPageOfMember() {
-        return false;
-    }
 
     /** Returns whether the next step is an exchange that fetches the member's digest, since receipts lack it. */
     default boolean needsDigest() {
