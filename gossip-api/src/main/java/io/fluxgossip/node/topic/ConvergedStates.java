@@ -7,6 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Moment;
 import io.fluxgossip.node.stream.Moments;
@@ -38,7 +39,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>The first element of a subscriber must also contain what the members held when it subscribed, which a shared state
  * need not. So a new subscriber waits until this node has caught up with the members, and then has a state confirmed
- * for itself alone. After that it receives the shared states that are newer.
+ * for itself alone. After that it receives the shared states that are newer. The feed begins with the first of those
+ * confirmations, so a caller of {@code next()} pays for its own state only.
  *
  * <p>A stream never completes without an element, since {@code next()} would then pass for a confirmation. It waits
  * for its first state also after {@link #completeStreams}, and fails if the topic or the node is closed before.
@@ -153,18 +155,26 @@ final class ConvergedStates {
         return candidate.without(expiredKeys);
     }
 
+    /**
+     * A shared state.
+     *
+     * @param consumed completes when a subscriber has received this state or a newer one, and is ready for the next
+     */
+    private record Published(Moment state, OneTimeSignal consumed) {}
+
     /** Has one state after the other confirmed, for all subscribers with an equal {@link Ack}. */
     private final class Feed {
         private final Ack ack;
         private final Subscribers subscribers = new Subscribers(loop.delivery());
         private final ConfirmationLag lag = new ConfirmationLag(loop::now);
+        private final InquiryPace pace = new InquiryPace();
         private final AtomicBoolean isStarted = new AtomicBoolean();
 
-        /** The subscription that confirms the shared states. The first subscriber starts it. */
+        /** The subscription that confirms the shared states. */
         private final Disposable.Swap confirmations = Disposables.swap();
 
         /** The newest shared state; null until one is confirmed. */
-        private volatile @Nullable Moment lastConfirmed;
+        private volatile @Nullable Published lastConfirmed;
 
         /** The error for all subscribers, thrown by the application's predicate in the {@link Ack}; null if none. */
         private volatile @Nullable Throwable failure;
@@ -174,21 +184,34 @@ final class ConvergedStates {
 
         Feed(Ack ack) {
             this.ack = ack;
+            lag.onConfirmationRequested();
         }
 
         Flux<Moment> flux(Runnable onContinued) {
             if (isCompleted) {
                 subscribers.completeStreams();
-            } else if (isStarted.compareAndSet(false, true)) {
-                confirmations.update(
-                        moments.flux().concatMap(this::confirmAndPublish, 0).subscribe(null, this::fail));
             }
             AtomicReference<@Nullable Moment> first = new AtomicReference<>();
             return Flux.using(
-                    () -> firstState().doOnNext(first::set).subscribe(state -> subscribers.notifyChanged(), this::fail),
+                    () -> firstState().doOnNext(first::set).subscribe(this::onFirstState, this::fail),
                     firstStateRequest ->
                             subscribers.flux(subscriber -> new StateSubscription(subscriber, first, onContinued)),
                     Disposable::dispose);
+        }
+
+        /**
+         * Starts to confirm the states after this one, unless that is running already or the streams have completed.
+         */
+        private void onFirstState(Moment state) {
+            if (isCompleted || !isStarted.compareAndSet(false, true)) {
+                subscribers.notifyChanged();
+                return;
+            }
+            publish(state);
+            confirmations.update(moments.flux()
+                    .filter(newest -> newest.number() > state.number())
+                    .concatMap(this::confirmAndPublish, 0)
+                    .subscribe(null, this::fail));
         }
 
         /**
@@ -199,6 +222,9 @@ final class ConvergedStates {
             return quorums.awaitQuorum(Inquiry.WE_HOLD_MEMBERS, ack, mode.get().interval())
                     .then(moments.flux().next())
                     .flatMap(candidate -> {
+                        if (!isStarted.get()) {
+                            lag.onConfirmationRequested();
+                        }
                         BooleanSupplier hasMemberReturned = quorums.watchForReturningMembers();
                         return confirm(
                                         candidate,
@@ -210,18 +236,30 @@ final class ConvergedStates {
                     });
         }
 
-        /** Completes when a state is published, and the minimum time between two inquiries has passed. */
+        /** Completes when a state is published, and the next inquiry may begin. */
         private Mono<Void> confirmAndPublish(Moment candidate) {
             lag.onConfirmationRequested();
+            quorums.onInquiry(pace);
             Mono<Void> inquiry = quorums.awaitQuorum(
                     Inquiry.MEMBER_HOLDS_OURS, ack, mode.get().interval());
-            return Mono.when(confirm(candidate, inquiry).doOnNext(this::publish), quorums.pauseBetweenInquiries());
+            return confirm(candidate, inquiry).map(this::publish).flatMap(this::pauseAfter);
         }
 
-        private void publish(Moment state) {
-            lastConfirmed = state;
+        /**
+         * A subscriber that is still busy with a state would skip the next one, so only a waiting one shortens the
+         * pause.
+         */
+        private Mono<Void> pauseAfter(Published published) {
+            return quorums.pauseUntil(pace.earliestMillis())
+                    .then(published.consumed().asMono().or(quorums.pauseUntil(pace.usualMillis())));
+        }
+
+        private Published publish(Moment state) {
+            Published published = new Published(state, new OneTimeSignal());
+            lastConfirmed = published;
             lag.onConfirmed();
             subscribers.notifyChanged();
+            return published;
         }
 
         /** Passes an error to the subscribers, unless the node is closed: {@link #failWaiting} handles that. */
@@ -268,10 +306,19 @@ final class ConvergedStates {
                     }
                     return null;
                 }
-                Moment shared = lastConfirmed;
-                boolean isSharedNewer = shared != null && shared.number() > own.number();
-                lastEmitted = isSharedNewer ? shared : own;
-                return isSharedNewer || isFirstElement ? lastEmitted : null;
+                Published shared = lastConfirmed;
+                if (shared != null && shared.state().number() > own.number()) {
+                    lastEmitted = shared.state();
+                    return lastEmitted;
+                }
+                if (isFirstElement) {
+                    lastEmitted = own;
+                    return own;
+                }
+                if (shared != null) {
+                    shared.consumed().complete();
+                }
+                return null;
             }
 
             @Override

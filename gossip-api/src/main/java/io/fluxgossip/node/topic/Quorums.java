@@ -109,6 +109,18 @@ public final class Quorums {
         return waits.pause(Inquiry.pauseMillis(members.presentCount())).publishOn(loop.delivery());
     }
 
+    /** Records an inquiry that begins now. */
+    void onInquiry(InquiryPace pace) {
+        pace.onInquiry(loop.now(), members.presentCount());
+    }
+
+    /** Completes at a time of the loop's clock; at once if that has passed. */
+    Mono<Void> pauseUntil(long millis) {
+        return Mono.defer(() -> millis <= loop.now()
+                ? Mono.empty()
+                : waits.pause(millis - loop.now()).publishOn(loop.delivery()));
+    }
+
     /** Returns a test whether any member that is failed at the time of this call is up again. */
     BooleanSupplier watchForReturningMembers() {
         Set<NodeId> failed = members.failed().stream().map(Member::id).collect(Collectors.toSet());

@@ -1,0 +1,127 @@
+package io.fluxgossip.confirmations;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Agreement;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Dissemination;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+
+/** Confirmations leave a thin line to the writes that they wait for. */
+@Tag("slow")
+class ConfirmationsOnThinLineTest {
+
+    private static final int BYTES_PER_SECOND = 20_000;
+
+    /** Who waits for confirmations, among five members of which the first writes and the last is behind the line. */
+    enum Waiting {
+        BARRIERS_OF_WRITER,
+        BARRIERS_BEHIND_THE_LINE,
+        BARRIERS_OF_ALL,
+        SUBSCRIBERS,
+        AGREEMENT
+    }
+
+    /**
+     * Returns the time until a burst of 1 MB has crossed the line. Afterwards, those who wait must get a state with it.
+     */
+    private static double secondsOfBurst(@Nullable Waiting waiting, Mode mode, int valueBytes) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(5, 8)) {
+            List<Topic<String, byte[]>> topics = cluster.topics(
+                    TopicSpec.of("t", Codec.utf8(), Codec.bytes()).mode(mode));
+            AtomicInteger confirmedKeys = new AtomicInteger();
+            cluster.advance(ofSeconds(10));
+            for (int member = 0; member < topics.size(); member++) {
+                sizes(waiting, member, topics.get(member), cluster)
+                        .subscribe(size -> confirmedKeys.accumulateAndGet(size, Math::max), closed -> {});
+            }
+            cluster.advance(ofSeconds(6));
+            cluster.bandwidth("n5", BYTES_PER_SECOND);
+            int keys = 1_000_000 / valueBytes;
+            for (int key = 0; key < keys; key++) {
+                topics.get(0).put("k" + key, new byte[valueBytes]).subscribe();
+            }
+            Duration start = cluster.time();
+            while (topics.get(4).size() < keys && cluster.time().minus(start).toMinutes() < 10) {
+                cluster.advance(ofMillis(100));
+            }
+            double seconds = cluster.time().minus(start).toMillis() / 1e3;
+            if (waiting != null) {
+                cluster.advance(ofSeconds(40));
+                assertThat(confirmedKeys).hasValue(keys);
+            }
+            return seconds;
+        }
+    }
+
+    private static Flux<Integer> sizes(
+            @Nullable Waiting waiting, int member, Topic<String, byte[]> topic, SimulatedCluster cluster) {
+        Flux<Integer> barriers = Flux.interval(ofSeconds(5), cluster.scheduler())
+                .onBackpressureDrop()
+                .concatMap(tick -> topic.converged(Ack.of(3)).next(), 0)
+                .map(state -> state.entries().size());
+        if (waiting == null) {
+            return Flux.empty();
+        }
+        return switch (waiting) {
+            case BARRIERS_OF_WRITER -> member == 0 ? barriers : Flux.empty();
+            case BARRIERS_BEHIND_THE_LINE -> member == 4 ? barriers : Flux.empty();
+            case BARRIERS_OF_ALL -> barriers;
+            case SUBSCRIBERS ->
+                topic.converged(Ack.holders()).map(state -> state.entries().size());
+            case AGREEMENT -> topic.agreement().filter(Agreement::isComplete).map(agreement -> topic.size());
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1000", "true, 100", "false, 1000"})
+    void burstTakesAtMostAFifthLongerThanWithoutConfirmations(boolean pushes, int valueBytes) {
+        Mode mode = pushes ? Mode.sync() : Mode.async(ofSeconds(1));
+        double undisturbed = secondsOfBurst(null, mode, valueBytes);
+
+        assertThat(Waiting.values())
+                .allSatisfy(waiting -> assertThat(secondsOfBurst(waiting, mode, valueBytes))
+                        .as(waiting.name())
+                        .isLessThan(1.2 * undisturbed));
+    }
+
+    /** Neither pushes nor exchanges reach the last member, so only the confirmations can bring it the writes. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 100, 2_000})
+    void memberThatNoPushReachesStillGetsWhatItLacks(int keys) {
+        TopicSpec<String, byte[]> spec = TopicSpec.of("t", Codec.utf8(), Codec.bytes())
+                .mode(Mode.sync().repairEvery(Duration.ofHours(1)))
+                .dissemination(Dissemination.flood((self, peers) -> self.equals("n3")
+                        ? List.of()
+                        : peers.stream().filter(peer -> !peer.equals("n3")).toList()));
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            Topic<String, byte[]> writer = cluster.topics(spec).get(0);
+            AtomicInteger confirmedKeys = new AtomicInteger();
+            writer.converged()
+                    .subscribe(state -> confirmedKeys.set(state.entries().size()));
+            cluster.advance(ofSeconds(10));
+
+            writer.putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, new byte[100])))
+                    .subscribe();
+            cluster.advance(ofSeconds(5));
+
+            assertThat(confirmedKeys).hasValue(keys);
+        }
+    }
+}
