@@ -101,6 +101,7 @@ final class Modes {
     private void adopt(OpenTopic topic, Mode mode) {
         Mode previous = topic.mode();
         if (!previous.equals(mode)) {
+            long previousWindowMillis = topic.windowMillis(true);
             boolean keepsDissemination = topic.dissemination().equals(topic.disseminationIn(mode));
             topic.switchTo(mode);
             if (!keepsDissemination) {
@@ -108,6 +109,7 @@ final class Modes {
             }
             rounds.schedule(topic);
             pushScheduler.invalidateRequiredPeers(topic);
+            pushScheduler.onModeSwitched(topic, previous, previousWindowMillis);
             context.add(new Effect.Switched(topic.name(), mode, previous));
             context.add(new Effect.WindowChanged(topic.name(), topic.windowMillis(true)));
         }

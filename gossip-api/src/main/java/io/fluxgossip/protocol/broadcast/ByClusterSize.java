@@ -120,6 +120,11 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
+    void offerHeldBack(Collection<NodeId> origins) {
+        ownStrategy().offerHeldBack(origins);
+    }
+
+    @Override
     boolean announcesRemoteWrites() {
         return forwardingStrategy().announcesRemoteWrites();
     }

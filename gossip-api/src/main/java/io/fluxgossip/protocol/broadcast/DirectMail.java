@@ -4,6 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -31,6 +32,14 @@ final class DirectMail extends Strategy {
         if (origin.equals(topic.writer())) {
             announceTo(peers.all(), origin, from);
         }
+    }
+
+    /** The other writers offer their own histories, unless they have gone. */
+    @Override
+    void offerHeldBack(Collection<NodeId> origins) {
+        super.offerHeldBack(origins.stream()
+                .filter(origin -> !peers.contains(origin.life()))
+                .toList());
     }
 
     @Override

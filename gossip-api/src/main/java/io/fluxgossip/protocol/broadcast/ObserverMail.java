@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
+import java.util.Collection;
 import java.util.List;
 
 /** The strategy of an observer: it pushes its own writes to all holders at once, in any mode, and forwards nothing. */
@@ -30,6 +31,9 @@ final class ObserverMail extends Strategy {
 
     @Override
     void announceTrailing(NodeId origin, NodeId from) {}
+
+    @Override
+    void offerHeldBack(Collection<NodeId> origins) {}
 
     @Override
     boolean announcesRemoteWrites() {

@@ -2,7 +2,9 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Dissemination;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Decides when and to which peers changes are pushed in sync mode, and sends all messages that have no answer.
@@ -44,6 +47,9 @@ public final class PushScheduler {
 
     /** Bytes by which each origin raises the size from which entries are offered, since offer and request name it. */
     private static final int OFFER_BYTES = 256;
+
+    /** Number of intervals after which exchanges have spread a write to all members, even in a large cluster. */
+    private static final int SPREADING_INTERVALS = 16;
 
     private final CoreContext context;
     private final Topics topics;
@@ -108,6 +114,31 @@ public final class PushScheduler {
         }
         List<NodeId> required = strategyOf(topic).requiredPeers();
         return holders.areFew() ? required.stream().filter(holders::holds).toList() : required;
+    }
+
+    /**
+     * Sends what the previous mode has held back, if the new one is faster. A window ends at once. Without pushes it is
+     * unknown who lacks a write, so the recent histories are offered, and each peer requests what it lacks.
+     */
+    public void onModeSwitched(OpenTopic topic, Mode previous, long previousWindowMillis) {
+        if (!topic.mode().pushes()) {
+            return;
+        }
+        if (topic.windowMillis(true) < previousWindowMillis || !previous.pushes()) {
+            targets.endWindow(topic);
+        }
+        if (!previous.pushes()) {
+            long sinceMillis = context.wallMillis()
+                    - SPREADING_INTERVALS * previous.interval().toMillis();
+            Set<NodeId> recent = topic.replica()
+                    .digest()
+                    .where((origin, watermark) -> watermark >> Version.COUNTER_BITS >= sinceMillis)
+                    .watermarks()
+                    .keySet();
+            if (!recent.isEmpty()) {
+                strategyOf(topic).offerHeldBack(recent);
+            }
+        }
     }
 
     /** Has the connections that a topic needs computed again, after its mode or its recipients have changed. */

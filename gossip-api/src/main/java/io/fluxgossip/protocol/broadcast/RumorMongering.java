@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -208,6 +209,12 @@ final class RumorMongering extends Strategy {
     /** Announces nothing, since the repetition of rumors already makes up for a lost push. */
     @Override
     void announceTrailing(NodeId origin, NodeId from) {}
+
+    /** A peer that lacks writes requests them, and they become its rumor. */
+    @Override
+    void offerHeldBack(Collection<NodeId> origins) {
+        offerTo(selectRandomPeers(), origins);
+    }
 
     /** Requires no permanent connections, since each round selects other peers. */
     @Override

@@ -114,6 +114,19 @@ abstract class Strategy {
         }
     }
 
+    /** Offers histories that were not pushed, since the mode had no pushes, to the peers that would have got them. */
+    void offerHeldBack(Collection<NodeId> origins) {
+        offerTo(requiredPeers(), origins);
+    }
+
+    final void offerTo(Collection<NodeId> receivers, Collection<NodeId> origins) {
+        for (NodeId peer : receivers) {
+            origins.stream()
+                    .filter(origin -> !origin.life().equals(peer))
+                    .forEach(origin -> targets.offer(peer, topic, origin, 0));
+        }
+    }
+
     /** See {@link OverdueRequests}. */
     DigestRequest requestOverdue(NodeId announcer, Digest known) {
         return new DigestRequest.Fragment(topic.name(), known);
