@@ -128,6 +128,21 @@ public final class EntryCodec<K, V> {
                 .orElse(bytes);
     }
 
+    /**
+     * Returns the bytes of the one entry whose decoded key can equal this one. Returns null if the codec refuses the
+     * key or does not read it back as an equal one, or if another version of Jackson writes other bytes for it.
+     */
+    public @Nullable Bytes soleEncodingOf(K key) {
+        try {
+            Bytes bytes = encode("key", parts.keys(), key);
+            boolean hasOthers = parts.keys() instanceof Codecs.Json<?> codec
+                    && !codec.json().otherEncodingsOf(key).stream().allMatch(bytes::equals);
+            return !hasOthers && key.equals(parts.keys().decode(bytes)) ? bytes : null;
+        } catch (RuntimeException refused) {
+            return null;
+        }
+    }
+
     private boolean hasValue(Bytes key) {
         Entry entry = store.get(key);
         return entry != null && entry.isShown();

@@ -48,6 +48,7 @@ final class WholeTopicReader<K, V> {
     private final Mono<Void> ready;
     private final Moments moments;
     private final ConvergedStates convergedStates;
+    private final KeyViews<K, V> keyViews;
     private final AtomicInteger subscriberCount = new AtomicInteger();
 
     /**
@@ -73,6 +74,7 @@ final class WholeTopicReader<K, V> {
         this.codec = codec;
         this.moments = new Moments(loop, inlet::runAfterCalls, store, replica);
         this.convergedStates = new ConvergedStates(loop, moments, store, quorums, mode);
+        this.keyViews = new KeyViews<>(loop, inlet, store, codec, moments::currentNumber, ready);
     }
 
     /** Returns the entries without tombstones, and without values whose owner has gone. */
@@ -119,11 +121,12 @@ final class WholeTopicReader<K, V> {
     /** See {@link ReadableTopic#view}. A new subscriber begins with the current state or a later one. */
     View<K, V> view() {
         return LocalView.of(
-                views,
-                this,
-                rowsWhenReady(moments.flux()),
-                Mono.fromSupplier(moments::currentNumber),
-                codec::encodeKey);
+                        views,
+                        this,
+                        rowsWhenReady(moments.flux()),
+                        Mono.fromSupplier(moments::currentNumber),
+                        codec::encodeKey)
+                .withKeySources(keyViews::sourceOf);
     }
 
     /**
@@ -164,6 +167,7 @@ final class WholeTopicReader<K, V> {
     void onUpdates(List<? extends KeyChange<Bytes, Entry>> updates) {
         convergedStates.onTopicChanged();
         moments.changed(updates);
+        keyViews.changed(updates);
     }
 
     /** Returns the age of the oldest change whose confirmation a subscriber is waiting for; 0 if there is none. */
@@ -172,7 +176,7 @@ final class WholeTopicReader<K, V> {
     }
 
     int subscriberCount() {
-        return subscriberCount.get();
+        return subscriberCount.get() + keyViews.subscriberCount();
     }
 
     /** Fails the subscribers that wait for their first converged state, because the topic or the node is closed. */
@@ -184,5 +188,6 @@ final class WholeTopicReader<K, V> {
     void completeStreams() {
         convergedStates.completeStreams();
         moments.completeStreams();
+        keyViews.completeStreams();
     }
 }

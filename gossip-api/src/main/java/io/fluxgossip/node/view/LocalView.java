@@ -45,25 +45,44 @@ public final class LocalView<K, V> implements View<K, V> {
     /** Encodes a key as its topic does, so that all nodes get equal bytes for it. */
     private final Function<K, Bytes> keyEncoder;
 
+    /** Returns the source for a single key, if that can be read without computing all rows. */
+    private final Function<K, Optional<KeySource<V>>> keySources;
+
     /** Creates a view whose keys are groups, which no topic has encoded. */
     private LocalView(ViewEngine engine, Query<Rows<K, V>> rows) {
         this(engine, rows, LocalView::encodeGroup);
     }
 
     private LocalView(ViewEngine engine, Query<Rows<K, V>> rows, Function<K, Bytes> keyEncoder) {
+        this(engine, rows, keyEncoder, key -> Optional.empty());
+    }
+
+    private LocalView(
+            ViewEngine engine,
+            Query<Rows<K, V>> rows,
+            Function<K, Bytes> keyEncoder,
+            Function<K, Optional<KeySource<V>>> keySources) {
+        this.keySources = keySources;
         this.keyEncoder = keyEncoder;
         this.engine = engine;
         this.query = rows;
     }
 
     /** Returns the view of the states of a topic; see {@link Query.Source} for the parameters. */
-    public static <K, V> View<K, V> of(
+    public static <K, V> LocalView<K, V> of(
             ViewEngine engine,
             Object identity,
             Flux<NumberedState<Rows<K, V>>> states,
             Mono<Long> minFirstNumber,
             Function<K, Bytes> keyEncoder) {
         return new LocalView<>(engine, new Query.Source<>(identity, states, minFirstNumber), keyEncoder);
+    }
+
+    /**
+     * Returns this view with a cheaper way to read single keys. Views that operators derive from it do not have that.
+     */
+    public View<K, V> withKeySources(Function<K, Optional<KeySource<V>>> sources) {
+        return new LocalView<>(engine, query, keyEncoder, sources);
     }
 
     /**
@@ -296,7 +315,12 @@ public final class LocalView<K, V> implements View<K, V> {
 
     @Override
     public Flux<Optional<V>> value(K key) {
-        return distinctResults(select(query, key, value -> value));
+        Query<Optional<V>> ofAllRows = select(query, key, value -> value);
+        return Flux.defer(() -> distinctResults(keySources
+                .apply(key)
+                .<Query<Optional<V>>>map(
+                        source -> new Query.Source<>(source.identity(), source.values(), source.minFirstNumber()))
+                .orElse(ofAllRows)));
     }
 
     /** Emits each result of a query whose content differs from the one emitted before. */
