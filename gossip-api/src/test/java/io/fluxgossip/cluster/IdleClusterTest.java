@@ -5,15 +5,24 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Agreement;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -103,6 +112,31 @@ class IdleClusterTest {
 
             assertThat(List.of(early, late))
                     .allSatisfy(topic -> assertThat(topic.snapshot()).containsOnlyKeys("a", "b"));
+        }
+    }
+
+    @Test
+    void subscriberOfAgreementMakesIdleExchangesNameOnlyItsTopic() {
+        try (SimulatedCluster members = SimulatedCluster.of(5, 1)) {
+            List<Topic<String, String>> topics = IntStream.range(0, 50)
+                    .mapToObj(number -> members.topics(TopicSpec.of("t" + number, Codec.utf8(), Codec.utf8()))
+                            .get(0))
+                    .toList();
+            topics.forEach(topic -> topic.put("k", "v").subscribe());
+            List<Agreement> agreements = new ArrayList<>();
+            topics.get(7).agreement().subscribe(agreements::add);
+            members.advance(Duration.ofMinutes(1));
+            Set<String> named = new TreeSet<>();
+            Access.parts(members, ClusterHooks.class).onMessage((from, to, message) -> {
+                if (message instanceof Message.Exchange exchange) {
+                    exchange.requests().forEach(request -> named.add(request.topic()));
+                }
+            });
+
+            members.advance(Duration.ofMinutes(1));
+
+            assertThat(named).containsExactly("t7");
+            assertThat(agreements).last().matches(Agreement::isComplete);
         }
     }
 }

@@ -160,6 +160,7 @@ public final class Rounds {
         if (isSummaryUseful(group) && (group.isSplitIntoParts() || backoff.nextRoundMaySummarize())) {
             backoff.beginSummaryRound(intervalMillis);
             addIfOpenAtPeer(sync, group.unsummarized());
+            addIfOpenAtPeer(sync, group.withAgreement());
             sync.send(takeRequests(), summary(intervalMillis, holders.lackedBy(sync.peer())));
         } else {
             backoff.beginPerTopicRound();
@@ -191,12 +192,13 @@ public final class Rounds {
     // Summaries
 
     /**
-     * A summary must replace several requests, and cannot carry the holders that subscribers of agreement need. An
-     * observer asks about each topic, also a closed one, since no member tells it that it has opened one.
+     * A summary must replace several requests. It cannot carry the holders that subscribers of agreement need, so their
+     * topics get a request as well. An observer asks about each topic, also a closed one, since no member tells it that
+     * it has opened one.
      */
     private boolean isSummaryUseful(TopicsByInterval.Group group) {
-        int count = group.summarizedCount() + (hasModeSwitches() ? 1 : 0);
-        return count > 1 && group.withAgreement().isEmpty() && !context.isObserver();
+        int count = group.summarizedCount() - group.withAgreement().size() + (hasModeSwitches() ? 1 : 0);
+        return count > 1 && !context.isObserver();
     }
 
     /** The built-in topic is left out of requests until it has been written to. */
