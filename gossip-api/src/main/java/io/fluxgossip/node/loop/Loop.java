@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -433,6 +432,7 @@ public final class Loop {
     /** One call. The second of two steps, the end of the work and the return of the caller, emits its result. */
     private final class Call<T> implements Runnable, Delivery.Result {
         private static final int READY = 2;
+        private static final int EMITTED = 3;
 
         private final Callable<T> work;
         private final MonoSink<T> sink;
@@ -443,10 +443,11 @@ public final class Loop {
         /** How the call has got its permits; null if it has run at once, without any. */
         private WaitingCalls.@Nullable Admission admission;
 
+        /**
+         * Number of steps that have ended, or {@link #EMITTED}. Several threads may try to emit; see {@link
+         * Delivery#emitOnCaller}.
+         */
         private final AtomicInteger steps = new AtomicInteger();
-
-        /** Several threads may try to emit the result; see {@link Delivery#emitOnCaller}. */
-        private final AtomicBoolean isEmitted = new AtomicBoolean();
 
         private @Nullable T result;
         private @Nullable Throwable failure;
@@ -474,14 +475,14 @@ public final class Loop {
 
         @Override
         public void emitElsewhere() {
-            if (!isEmitted.get()) {
+            if (steps.get() != EMITTED) {
                 delivery.emitElsewhere(this::emitOnce, isWait);
             }
         }
 
         @Override
         public void emitOnce() {
-            if (isEmitted.getAndSet(true)) {
+            if (!steps.compareAndSet(READY, EMITTED)) {
                 return;
             }
             if (admission == null) {
