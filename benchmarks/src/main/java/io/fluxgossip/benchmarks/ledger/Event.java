@@ -68,7 +68,11 @@ public enum Event {
     LINE_ASYNC_75_NEAR(ThinLine.loaded(Scenarios.ASYNC, 75, 2), 3, 6, 40),
     LINE_ASYNC_75_FAR(ThinLine.loaded(Scenarios.ASYNC, 75, 200), 3, 6, 40),
     LINE_ASYNC_300_NEAR(ThinLine.loaded(Scenarios.ASYNC, 300, 2), 3, 6, 40),
-    LINE_ASYNC_300_FAR(ThinLine.loaded(Scenarios.ASYNC, 300, 200), 3, 6, 40);
+    LINE_ASYNC_300_FAR(ThinLine.loaded(Scenarios.ASYNC, 300, 200), 3, 6, 40),
+    LINE_SYNC_75_CONVERGED(ThinLine.subscribed(Mode.sync(), 75), 3, 6),
+    LINE_SYNC_300_CONVERGED(ThinLine.subscribed(Mode.sync(), 300), 3, 6),
+    LINE_ASYNC_75_CONVERGED(ThinLine.subscribed(Scenarios.ASYNC, 75), 3, 6),
+    LINE_ASYNC_300_CONVERGED(ThinLine.subscribed(Scenarios.ASYNC, 300), 3, 6);
 
     private final boolean hasFault;
     private final Consumer<MeteredCluster> scenario;

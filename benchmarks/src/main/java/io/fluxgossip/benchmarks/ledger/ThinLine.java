@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.ledger;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
@@ -25,6 +26,7 @@ public final class ThinLine {
     private static final int OUTAGE_SECONDS = 5;
 
     private final MeteredCluster cluster;
+    private final TopicSpec<String, Sample> spec;
     private final Topic<String, Sample> written;
     private final GossipNode far;
     private final Staleness staleness;
@@ -37,8 +39,7 @@ public final class ThinLine {
     private long writes;
 
     private ThinLine(MeteredCluster cluster, Mode mode, int bytesPerSecond, int roundTripMillis) {
-        TopicSpec<String, Sample> spec =
-                TopicSpec.of("state", Codec.utf8(), Sample.CODEC).mode(mode);
+        this.spec = TopicSpec.of("state", Codec.utf8(), Sample.CODEC).mode(mode);
 
         cluster.settle(node -> node.topic(spec));
         this.cluster = cluster;
@@ -91,16 +92,30 @@ public final class ThinLine {
      * the backlog is gone. Above it, 500 keys and a busiest one change for 30 s.
      */
     static Consumer<MeteredCluster> loaded(Mode mode, int percent, int roundTripMillis) {
-        return cluster -> {
-            ThinLine line = new ThinLine(cluster, mode, 2 * MEGABIT, roundTripMillis);
+        return cluster -> new ThinLine(cluster, mode, 2 * MEGABIT, roundTripMillis).load(percent);
+    }
 
-            if (percent < 100) {
-                line.recover(percent / 100.0);
-            } else {
-                line.overload(percent / 100.0);
-            }
-            line.recordFigures();
+    /**
+     * Returns the scenario of {@link #loaded} with a round trip of 2 ms, in which all nodes subscribe to the converged
+     * state.
+     */
+    static Consumer<MeteredCluster> subscribed(Mode mode, int percent) {
+        return cluster -> {
+            ThinLine line = new ThinLine(cluster, mode, 2 * MEGABIT, 2);
+            cluster.nodes()
+                    .forEach(node ->
+                            node.topic(line.spec).converged(Ack.holders()).subscribe(null, closed -> {}));
+            line.load(percent);
         };
+    }
+
+    private void load(int percent) {
+        if (percent < 100) {
+            recover(percent / 100.0);
+        } else {
+            overload(percent / 100.0);
+        }
+        recordFigures();
     }
 
     private void recover(double load) {
