@@ -70,7 +70,7 @@ class ArchitectureTest {
     static final ArchRule edgeDependsOnlyOnJvm = dependsOnlyOn("edge", "jvm");
 
     @ArchTest
-    static final ArchRule librariesDependOnNoOtherPackage = dependsOnlyOn("libraries");
+    static final ArchRule librariesDependOnlyOnJvm = dependsOnlyOn("libraries", "jvm");
 
     @ArchTest
     static final ArchRule eventsDependOnlyOnLibrariesAndJvm = dependsOnlyOn("events", "libraries", "jvm");

@@ -15,6 +15,7 @@ import io.fluxgossip.benchmarks.jvm.FigureLine;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Turns;
 import io.fluxgossip.benchmarks.libraries.Library;
+import io.fluxgossip.benchmarks.processes.Kind;
 import io.fluxgossip.benchmarks.processes.ProcessRuns;
 import io.fluxgossip.benchmarks.released.ReleaseRuns;
 import io.fluxgossip.benchmarks.scale.ScaleRuns;
@@ -101,13 +102,15 @@ public final class Main {
     @Command(
             description =
                     "Rewrite sections of the benchmark page, each as soon as it is measured. All of them take about"
-                            + " 25 minutes.")
+                            + " 35 minutes.")
     void report(
             @Option(
                             names = "--section",
                             split = ",",
                             paramLabel = "<name>",
-                            description = "Sections to rewrite: processes, bursts, traffic, memory (default: all).")
+                            description =
+                                    "Sections to rewrite: processes, situations, bursts, traffic, memory (default:"
+                                            + " all).")
                     @Nullable
                     List<Section> sections,
             @Option(names = "--quick", description = "Run one turn, with smaller sizes.") boolean quick,
@@ -136,6 +139,15 @@ public final class Main {
                     + (quick ? " --quick" : " --turns " + count);
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
+                case SITUATIONS -> {
+                    ProcessRuns runs =
+                            new ProcessRuns(libraries(IN_PROCESSES, Library::spansProcesses, out), count, 1, progress);
+                    out.write(
+                            section,
+                            arguments,
+                            ProcessTables.situations(
+                                    runs.measure(Kind.OF_SITUATIONS, List.of(3)).get(0)));
+                }
                 case BURSTS ->
                     out.write(section, arguments, EdgeTables.bursts(new EdgeJvms(count, jvm(), progress).measure()));
                 case TRAFFIC -> out.write(section, arguments, traffic(quick, count, progress));
@@ -159,9 +171,9 @@ public final class Main {
     @Command(
             description =
                     "Measure the delay from a write to the last subscriber with one process per node, in turn with"
-                            + " JGroups and Hazelcast: at 500 to 100,000 updates a second, in bursts, in new processes, and"
-                            + " for events. Writes the load curve of the first size as a picture next to the page. Takes"
-                            + " about 10 minutes.")
+                            + " JGroups and Hazelcast: at 500 to 100,000 updates a second, in bursts, in new processes,"
+                            + " and for events. Writes the load curve of the first size as a picture next to the page."
+                            + " Takes about 10 minutes.")
     void processes(
             @Option(
                             names = "--nodes",
@@ -187,7 +199,8 @@ public final class Main {
             throws IOException {
         out.require(turns >= 1, "--turns must be at least 1, was " + turns);
         List<Library> libraries = libraries(peers == null ? IN_PROCESSES : peers, Library::spansProcesses, out);
-        List<ProcessRuns.Result> results = new ProcessRuns(libraries, turns, 1, out.start()).measure(sizes(nodes, out));
+        List<ProcessRuns.Result> results =
+                new ProcessRuns(libraries, turns, 1, out.start()).measure(Kind.OF_SPEED, sizes(nodes, out));
         String picture = "";
         Page page = out.page();
         if (page != null) {
@@ -212,23 +225,24 @@ public final class Main {
                             split = ",",
                             paramLabel = "<n>",
                             description =
-                                    "Sizes of clusters, 2 to 64 (default: 5,16,32; with --quick 5,16). Joining and a stalled"
-                                            + " subscriber are measured in the smallest.")
+                                    "Sizes of clusters, 2 to 64 (default: 5,16,32; with --quick 5,16). Joining and a"
+                                            + " stalled subscriber are measured in the smallest.")
                     @Nullable
                     List<Integer> nodes,
             @Option(
                             names = "--peer",
                             paramLabel = "<peer>",
                             description =
-                                    "Library to measure, such as jgroups or 'flux direct'; can be repeated (default: flux"
-                                            + " and all other libraries).")
+                                    "Library to measure, such as jgroups or 'flux direct'; can be repeated (default:"
+                                            + " flux and all other libraries).")
                     @Nullable
                     List<Library> peers,
             @Option(names = "--quick", description = "Run shorter trials.") boolean quick,
             @Option(
                             names = "--turns",
                             description =
-                                    "Also run flux and the best other library five times in turn, and report ratios with ranges.")
+                                    "Also run flux and the best other library five times in turn, and report ratios"
+                                            + " with ranges.")
                     boolean turns,
             @Mixin Output out)
             throws IOException {
@@ -340,8 +354,9 @@ public final class Main {
 
     @Command(
             description =
-                    "Measure updates between two nodes over loopback, in turn with two nodes that use TLS, and with plain"
-                            + " RSocket and TCP that carry the same bytes. Uses five JVMs in sequence, and takes several minutes.")
+                    "Measure updates between two nodes over loopback, in turn with two nodes that use TLS, and with"
+                            + " plain RSocket and TCP that carry the same bytes. Uses five JVMs in sequence, and takes"
+                            + " several minutes.")
     void edge(@Option(names = "--quick", description = "Use one JVM; takes a minute.") boolean quick, @Mixin Output out)
             throws IOException {
         out.write(EdgeTables.of(new EdgeJvms(quick ? 1 : 5, jvm(), out.start()).measure()));
@@ -400,8 +415,8 @@ public final class Main {
     @Command(
             description =
                     "Compare CPU time, allocations and packets of this build with those of the last release, and list"
-                            + " what has grown by more than 10 %%. Run it in a checkout with the whole history. Takes less than"
-                            + " five minutes; the first run builds the release, which takes two more.")
+                        + " what has grown by more than 10 %%. Run it in a checkout with the whole history. Takes less"
+                        + " than five minutes; the first run builds the release, which takes two more.")
     void release(@Mixin Output out) throws Exception {
         Path script = Path.of(".ci", "baseline");
         out.require(Files.isExecutable(script), "there is no " + script + " here; run this in the root of a checkout");
@@ -477,9 +492,9 @@ public final class Main {
 
     @Command(
             description =
-                    "Simulate the rounds until the last of 10 to 100,000 nodes has an update, and the failure of a zone."
-                            + " Prints the speed of the simulator and the memory of an idle node to stderr, and writes a"
-                            + " picture next to the page. Takes ten minutes and needs -Xmx8g.")
+                    "Simulate the rounds until the last of 10 to 100,000 nodes has an update, and the failure of a"
+                            + " zone. Prints the speed of the simulator and the memory of an idle node to stderr, and"
+                            + " writes a picture next to the page. Takes ten minutes and needs -Xmx8g.")
     void convergence(
             @Option(names = "--quick", description = "Simulate at most a thousand nodes.") boolean quick,
             @Option(names = "--large-zone", description = "Also end a zone among 2,000 nodes; takes another hour.")

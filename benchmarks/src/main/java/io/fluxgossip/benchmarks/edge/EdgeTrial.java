@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.edge;
 
+import io.fluxgossip.benchmarks.jvm.Certificates;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -11,6 +11,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.benchmarks.jvm.Certificates;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
@@ -33,12 +34,27 @@ final class FluxNode implements Node {
     private final TopicSpec<String, String> spec;
 
     FluxNode(int number, int port, Mode mode, Dissemination dissemination, UnaryOperator<NodeSpec> tuning) {
+        this(RSocketGossip.cluster(NAME), number, port, mode, dissemination, tuning);
+    }
+
+    /** Starts a node with the default settings and mutual TLS. */
+    static FluxNode withTls(int number, int port) {
+        RSocketGossip secured = RSocketGossip.cluster(NAME).tls(new Certificates().tls("node-" + number));
+        return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
+    }
+
+    private FluxNode(
+            RSocketGossip cluster,
+            int number,
+            int port,
+            Mode mode,
+            Dissemination dissemination,
+            UnaryOperator<NodeSpec> tuning) {
         spec = TopicSpec.of(NAME, Codec.utf8(), Codec.utf8())
                 .mode(mode)
                 .dissemination(dissemination)
                 .maxKeys(1_000_000);
-        node = RSocketGossip.cluster(NAME)
-                .name("node-" + number)
+        node = cluster.name("node-" + number)
                 .bind("127.0.0.1", number == 0 ? port : 0)
                 .seeds(Seeds.fixed("127.0.0.1:" + port))
                 .node(tuning)

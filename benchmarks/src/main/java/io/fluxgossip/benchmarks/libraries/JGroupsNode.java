@@ -2,12 +2,14 @@ package io.fluxgossip.benchmarks.libraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fluxgossip.benchmarks.jvm.Certificates;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLServerSocket;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
@@ -17,6 +19,7 @@ import org.jgroups.View;
 import org.jgroups.blocks.ReplicatedHashMap;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
+import org.jgroups.util.DefaultSocketFactory;
 
 /** A channel of JGroups from {@code tcp.xml}. State is a ReplicatedHashMap; events are messages to the group. */
 final class JGroupsNode implements Node {
@@ -38,6 +41,15 @@ final class JGroupsNode implements Node {
             transport.getThreadPool().setMaxThreads(8);
             transport.tcpNodelay(true);
         }
+    }
+
+    /** Starts a tuned channel whose sockets use mutual TLS. */
+    static JGroupsNode withTls(int number, int port) throws Exception {
+        JGroupsNode node = new JGroupsNode(number, port, /* isTuned= */ true);
+        DefaultSocketFactory sockets = new DefaultSocketFactory(new Certificates().context());
+        sockets.setServerSocketConfigurator(server -> ((SSLServerSocket) server).setNeedClientAuth(true));
+        node.channel.getProtocolStack().getTransport().setSocketFactory(sockets);
+        return node;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,18 @@ public record Library(
     /** Returns whether this is Flux Gossip, with any settings. */
     public boolean isFlux() {
         return name.startsWith("flux");
+    }
+
+    /**
+     * Returns the factory of nodes with mutual TLS; empty if that is not measured. Hazelcast has it only in its paid
+     * edition.
+     */
+    public Optional<Starter> starterWithTls() {
+        return switch (name) {
+            case "flux" -> Optional.of(FluxNode::withTls);
+            case "jgroups tuned" -> Optional.of(JGroupsNode::withTls);
+            default -> Optional.empty();
+        };
     }
 
     /** Returns whether nodes in separate processes are measured. That needs a transfer of state and a change feed. */

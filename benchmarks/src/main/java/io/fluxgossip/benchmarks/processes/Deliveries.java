@@ -68,6 +68,13 @@ final class Deliveries {
         return written.length / 2 < millis.size() ? millis.get(written.length / 2) : Double.POSITIVE_INFINITY;
     }
 
+    /** Returns the share of the offered updates that were written before that time, in percent. */
+    double percentWrittenBefore(long nanos) {
+        return 100.0
+                * writtenUpdates().filter(update -> written[update] < nanos).count()
+                / written.length;
+    }
+
     int lost() {
         return (int)
                 writtenUpdates().filter(update -> delivered[update] == NEVER).count();

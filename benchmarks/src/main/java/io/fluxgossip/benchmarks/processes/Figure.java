@@ -27,11 +27,30 @@ public record Figure(String label, boolean isRate) {
     /** Resident memory of a receiving process after its first updates. NaN on systems other than Linux. */
     public static final Figure MEMORY = new Figure("memory, MB", false);
 
+    /** Share of the offered updates that the writer has made while a process stood still. */
+    public static final Figure WRITTEN = new Figure("writes made meanwhile, %", true);
+
+    /** Longest delay at a healthy process while another one stood still. */
+    public static final Figure HEALTHY_DELAY = new Figure("longest delay at the healthy one, ms", false);
+
+    /** Bytes on the loopback interface per update, at 500 updates a second. NaN on systems other than Linux. */
+    public static final Figure BYTES = new Figure("bytes/update", false);
+
+    /** Time from the start of a node until it holds the whole map. */
+    public static final Figure JOIN_TIME = new Figure("time, s", false);
+
+    /** Heap of the node that has joined, after a collection. */
+    public static final Figure HEAP = new Figure("heap, MB", false);
+
+    /** CPU time of one read. */
+    public static final Figure READ = new Figure("CPU, ns", false);
+
     /** Number of written updates that have not reached all subscribers. */
     public static final Figure LOST = new Figure("lost", false);
 
     /** The figures by which libraries are ranked. */
-    public static final List<Figure> COMPARED = List.of(MEDIAN, P99, CPU, BURST, PARALLEL_BURST, MEMORY);
+    public static final List<Figure> COMPARED = List.of(
+            MEDIAN, P99, CPU, BURST, PARALLEL_BURST, MEMORY, WRITTEN, HEALTHY_DELAY, BYTES, JOIN_TIME, HEAP, READ);
 
     /** Returns the figure of one point of the {@link LoadCurve}. */
     public static Figure medianAt(int load) {

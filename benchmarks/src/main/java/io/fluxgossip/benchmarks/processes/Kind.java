@@ -1,6 +1,9 @@
 package io.fluxgossip.benchmarks.processes;
 
 import io.fluxgossip.benchmarks.libraries.Library;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** A part of the comparison. Each part has processes of its own. */
 public enum Kind {
@@ -14,8 +17,26 @@ public enum Kind {
     COUNTERS("Counter's `add`"),
     /** Writes that return when all members hold them. A delay ends with that return. */
     CONFIRMED("`heldBy` all"),
-    /** Updates of a map. A delay ends when the writer receives a converged state with the update. */
-    CONVERGED("`put` until `converged`");
+    /** Updates of 1 kB, while the last process stands still. */
+    STALL("One of 3 processes stands still for 5 s"),
+    /** Updates of a map among eight processes. */
+    EIGHT_NODES("8 processes"),
+    /** Bursts of updates of a map, over mutual TLS. */
+    TLS("Mutual TLS"),
+    /** A new process that joins one with a full map. */
+    JOIN("Join with 100,000 keys"),
+    /** Reads of single keys from the local replica. */
+    READS("Read of one key"),
+    /** The writes of {@link #CONFIRMED}, at 20 a second. */
+    RARELY_CONFIRMED("`heldBy` all, 20 writes/s"),
+    /** Updates of a map at 20 a second. A delay ends when the writer receives a converged state with the update. */
+    CONVERGED("`put` until `converged`, 20 writes/s");
+
+    /** The kinds that measure delays and rates in a healthy cluster of any size. */
+    public static final Set<Kind> OF_SPEED = Collections.unmodifiableSet(EnumSet.range(STATE, CONFIRMED));
+
+    /** The other kinds, each of which has its own number of nodes. */
+    public static final Set<Kind> OF_SITUATIONS = Collections.unmodifiableSet(EnumSet.range(STALL, CONVERGED));
 
     public final String label;
 
@@ -23,10 +44,26 @@ public enum Kind {
         this.label = label;
     }
 
+    /** Returns the number of processes, given the number for the kinds that have none of their own. */
+    int nodes(int usual) {
+        return switch (this) {
+            case EIGHT_NODES -> 8;
+            case JOIN, READS -> 2;
+            default -> usual;
+        };
+    }
+
+    /** Returns whether each turn needs new processes. */
+    boolean startsAfresh() {
+        return this == FIRST_UPDATES || this == JOIN;
+    }
+
     boolean isOfferedBy(Library library) {
         return switch (this) {
-            case STATE, FIRST_UPDATES, EVENTS -> true;
-            case CONFIRMED -> library.isFlux() || library.name().startsWith("jgroups");
+            case STATE, FIRST_UPDATES, EVENTS, STALL, EIGHT_NODES, JOIN, READS -> true;
+            case TLS -> library.starterWithTls().isPresent();
+            case CONFIRMED, RARELY_CONFIRMED ->
+                library.isFlux() || library.name().startsWith("jgroups");
             case COUNTERS, CONVERGED -> library.isFlux();
         };
     }

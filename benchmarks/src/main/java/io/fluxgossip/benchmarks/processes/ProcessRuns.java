@@ -9,11 +9,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Measures libraries in turn, with one process per node. Clusters are warmed up once and stay alive, idle while another
- * library has its turn. Only {@link Kind#FIRST_UPDATES} starts new processes for each turn.
+ * library has its turn. Only the first updates and the join start new processes for each turn.
  *
  * @param shortening divides the number of updates in each step; 1 for a measurement
  */
@@ -30,12 +31,12 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
         }
     }
 
-    public List<Result> measure(List<Integer> sizes) throws IOException {
+    public List<Result> measure(Set<Kind> measured, List<Integer> sizes) throws IOException {
         List<Result> results = new ArrayList<>();
         for (int nodes : sizes) {
             Map<Kind, Map<Library, Turns<Figure>>> kinds = new EnumMap<>(Kind.class);
-            for (Kind kind : Kind.values()) {
-                kinds.put(kind, measure(kind, nodes));
+            for (Kind kind : measured) {
+                kinds.put(kind, measure(kind, kind.nodes(nodes)));
             }
             results.add(new Result(nodes, libraries, kinds));
         }
@@ -47,13 +48,13 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
         List<Library> offering = libraries.stream().filter(kind::isOfferedBy).toList();
         Map<Library, ProcessTrial> running = new HashMap<>();
         try {
-            for (Library library : kind == Kind.FIRST_UPDATES ? List.<Library>of() : offering) {
+            for (Library library : kind.startsAfresh() ? List.<Library>of() : offering) {
                 progress.accept(part + library + ": warming up");
                 start(library, kind, nodes, running);
             }
-            int count = kind == Kind.FIRST_UPDATES ? Math.min(turns, MAX_STARTS) : turns;
+            int count = kind.startsAfresh() ? Math.min(turns, MAX_STARTS) : turns;
             return Turns.measure(offering, count, (library, turn) -> {
-                if (kind == Kind.FIRST_UPDATES) {
+                if (kind.startsAfresh()) {
                     start(library, kind, nodes, running);
                 }
                 Map<Figure, Double> figures = turn(library, kind, running);
@@ -89,7 +90,7 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
         } catch (UncheckedIOException failure) {
             progress.accept(library + " failed: " + failure.getMessage());
         }
-        if (figures.isEmpty() || kind == Kind.FIRST_UPDATES) {
+        if (figures.isEmpty() || kind.startsAfresh()) {
             running.remove(library, trial);
             trial.close();
         }

@@ -1,6 +1,7 @@
 package io.fluxgossip.benchmarks.processes;
 
 import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.jvm.Loopback;
 import io.fluxgossip.benchmarks.jvm.Ports;
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.libraries.Library;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
@@ -64,6 +66,12 @@ final class ProcessTrial implements AutoCloseable {
     private int next = Member.FIRST_UPDATE;
     private int lost;
 
+    /** Time that the last process has needed to join. */
+    private long joinNanos;
+
+    /** When the last step began. */
+    private long begin;
+
     /** CPU time of all processes, without their JIT compilers, per update while the last step was written. */
     private double cpuMillisPerUpdate;
 
@@ -87,11 +95,13 @@ final class ProcessTrial implements AutoCloseable {
             List<String> arguments =
                     List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
             processes.add(new Jvm(Member.class, "512m").start(arguments));
-            answerOf(processes.get(number));
+            joinNanos = answerOf(processes.get(number));
         }
         awaitIdle();
-        if (kind != Kind.FIRST_UPDATES) {
+        if (!kind.startsAfresh()) {
             run(new Step(24_000, WARM_UP_DELIVERIES / nodes, 1));
+        }
+        if (kind == Kind.TLS || (Kind.OF_SPEED.contains(kind) && !kind.startsAfresh())) {
             for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
                 for (int second = 0; second < WARM_UP_SECONDS; second++) {
                     run(Step.load(WARM_UP_LOAD));
@@ -106,6 +116,87 @@ final class ProcessTrial implements AutoCloseable {
     /** Measures one turn. */
     Map<Figure, Double> measure() {
         lost = 0;
+        Map<Figure, Double> figures = new LinkedHashMap<>(
+                switch (kind) {
+                    case STATE, FIRST_UPDATES, EVENTS, COUNTERS, CONFIRMED -> measureSpeed();
+                    case STALL -> measureStall();
+                    case EIGHT_NODES -> measureCosts();
+                    case TLS ->
+                        Map.of(
+                                Figure.BURST,
+                                run(Step.burst(1)).perSecond(),
+                                Figure.PARALLEL_BURST,
+                                run(Step.burst(8)).perSecond());
+                    case JOIN ->
+                        Map.of(Figure.JOIN_TIME, joinNanos / 1e9, Figure.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
+                    case READS -> measureReads();
+                    case RARELY_CONFIRMED, CONVERGED -> {
+                        Spread millis = run(new Step(100, 20, 1)).millis();
+                        yield Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
+                    }
+                });
+        figures.put(Figure.LOST, (double) lost);
+        return figures;
+    }
+
+    /** Stops the last process for as long as the writes take. The second one stays healthy. */
+    private Map<Figure, Double> measureStall() {
+        Step step = new Step(10_000, 2_000, 1);
+        Step shortened = step.shortenedBy(shortening);
+        signalLast("STOP");
+        CompletableFuture<Long> resumed = CompletableFuture.supplyAsync(
+                () -> {
+                    long nanos = System.nanoTime();
+                    signalLast("CONT");
+                    return nanos;
+                },
+                CompletableFuture.delayedExecutor(shortened.dueNanos(shortened.count()), TimeUnit.NANOSECONDS));
+        run(step);
+        Deliveries healthy = deliveriesAt(IntStream.of(1), shortened);
+        return Map.of(
+                Figure.WRITTEN,
+                healthy.percentWrittenBefore(resumed.join()),
+                Figure.HEALTHY_DELAY,
+                healthy.millis().max());
+    }
+
+    private void signalLast(String signal) {
+        try {
+            new ProcessBuilder(
+                            "sh",
+                            "-c",
+                            "kill -" + signal + " " + processes.get(nodes - 1).pid())
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException noShell) {
+            throw new UncheckedIOException(noShell);
+        }
+    }
+
+    private Map<Figure, Double> measureCosts() {
+        Step step = Step.load(LoadCurve.LOADS.get(0));
+        Loopback before = Loopback.now();
+        run(step);
+        Loopback after = Loopback.now();
+        double bytes = before == null || after == null
+                ? Double.NaN
+                : after.since(before).bytes();
+        return Map.of(
+                Figure.CPU,
+                cpuMillisPerUpdate,
+                Figure.BYTES,
+                bytes / step.shortenedBy(shortening).count());
+    }
+
+    /** Writes each key first. The first of two series of reads warms up the reader. */
+    private Map<Figure, Double> measureReads() {
+        write(new Step(Step.KEYS, 2_000 * shortening, 1));
+        ask(nodes - 1, Member.READ);
+        return Map.of(Figure.READ, ask(nodes - 1, Member.READ) / 1e6);
+    }
+
+    private Map<Figure, Double> measureSpeed() {
         int lowest = LoadCurve.LOADS.get(0);
         Deliveries light = run(kind == Kind.FIRST_UPDATES ? new Step(500, 100, 1) : Step.load(lowest));
         Spread millis = light.millis();
@@ -125,20 +216,25 @@ final class ProcessTrial implements AutoCloseable {
                 figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
             }
         }
-        figures.put(Figure.LOST, (double) lost);
         return figures;
     }
 
+    private long ask(int node, String command) {
+        new PrintWriter(processes.get(node).outputWriter(StandardCharsets.UTF_8), true).println(command);
+        return answerOf(processes.get(node));
+    }
+
     private Deliveries run(Step full) {
-        Step step = new Step(full.count() / shortening, full.rate(), full.threads());
+        return write(full.shortenedBy(shortening));
+    }
+
+    private Deliveries write(Step step) {
         timestamps.reset(next);
         double cpuBefore = cpuMillis() - compilerMillis();
-        new PrintWriter(processes.get(0).outputWriter(StandardCharsets.UTF_8), true)
-                .println(next + " " + step.count() + " " + step.rate() + " " + step.threads());
-        long begin = answerOf(processes.get(0));
+        begin = ask(0, next + " " + step.count() + " " + step.rate() + " " + step.threads());
         cpuMillisPerUpdate = (cpuMillis() - compilerMillis() - cpuBefore) / step.count();
         next += step.count();
-        Deliveries deliveries = awaitDeliveries(step, begin);
+        Deliveries deliveries = awaitDeliveries(step);
         lost += deliveries.lost();
         if (kind != Kind.FIRST_UPDATES) {
             awaitIdle();
@@ -147,21 +243,17 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     /** Waits as long as updates arrive, so that a slow library loses none, and leaves no backlog for the next step. */
-    private Deliveries awaitDeliveries(Step step, long begin) {
+    private Deliveries awaitDeliveries(Step step) {
         long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         long lastDelivery = System.nanoTime();
-        long[] written = timestamps.row(Timestamps.WRITES, step.count());
+
         int missing = step.count();
         while (true) {
             LockSupport.parkNanos(POLL.toNanos());
             if (!processes.stream().allMatch(Process::isAlive)) {
                 throw new UncheckedIOException(new IOException("a process has ended"));
             }
-            List<long[]> arrivals = IntStream.range(1, nodes)
-                    .mapToObj(node -> timestamps.row(Timestamps.arrivalsAt(node), step.count()))
-                    .toList();
-            Deliveries deliveries =
-                    new Deliveries(step, begin, kind == Kind.EVENTS ? step.count() : Step.KEYS, written, arrivals);
+            Deliveries deliveries = deliveriesAt(IntStream.range(1, nodes), step);
             long now = System.nanoTime();
             lastDelivery = deliveries.lost() < missing ? now : lastDelivery;
             missing = deliveries.lost();
@@ -169,6 +261,18 @@ final class ProcessTrial implements AutoCloseable {
                 return deliveries;
             }
         }
+    }
+
+    private Deliveries deliveriesAt(IntStream receivers, Step step) {
+        List<long[]> arrivals = receivers
+                .mapToObj(node -> timestamps.row(Timestamps.arrivalsAt(node), step.count()))
+                .toList();
+        return new Deliveries(
+                step,
+                begin,
+                kind == Kind.EVENTS ? step.count() : Step.KEYS,
+                timestamps.row(Timestamps.WRITES, step.count()),
+                arrivals);
     }
 
     /** Waits for the JIT compilers, so that neither the next step nor the next library pays for this one. */

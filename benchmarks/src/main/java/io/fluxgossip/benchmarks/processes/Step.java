@@ -22,6 +22,10 @@ record Step(int count, int rate, int threads) {
         return new Step(KEYS, 0, threads);
     }
 
+    Step shortenedBy(int divisor) {
+        return new Step(count / divisor, rate, threads);
+    }
+
     /** Returns the time at which an update is due, in nanoseconds from the start of the step. */
     long dueNanos(int update) {
         return rate == 0 ? 0 : update * SECOND / rate;

@@ -24,8 +24,14 @@ public final class ProcessTables {
 
     public static String of(List<Result> results) {
         return results.stream()
-                .map(result -> curve(result) + "\n" + figures(result) + "\n" + losses(result) + "\n")
+                .map(result -> curve(result) + "\n" + figures(result, result.nodes() + " processes") + "\n"
+                        + losses(result) + "\n")
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the table of kinds that have no load curve. */
+    public static String situations(Result result) {
+        return figures(result, "Situation") + "\n" + losses(result) + "\n";
     }
 
     /** Draws the load curves as SVG. A curve ends at the first load at which the median is that of an overload. */
@@ -86,10 +92,10 @@ public final class ProcessTables {
                         millis, each -> each >= LoadCurve.OVERLOADED_MILLIS ? "overloaded" : NumberText.measured(each));
     }
 
-    private static Table figures(Result result) {
+    private static Table figures(Result result, String firstHeading) {
         boolean compares =
                 measured(result).contains(Library.FLUX) && measured(result).size() > 1;
-        List<String> headings = cells(result.nodes() + " processes", result, library -> "`" + library + "`");
+        List<String> headings = cells(firstHeading, result, library -> "`" + library + "`");
         headings.addAll(compares ? List.of("`flux` / best other") : List.of());
         Table table = new Table(headings);
         for (Kind kind : Kind.values()) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -134,6 +135,30 @@ class ProcessTrialTest {
 
             assertThat(figures).hasSize(count).containsEntry(Figure.LOST, 0.0);
             assertThat(figures.get(Figure.MEDIAN)).isPositive();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "flux, STALL",
+        "flux, TLS",
+        "flux, JOIN",
+        "flux, READS",
+        "flux, CONVERGED",
+        "jgroups tuned, TLS",
+        "jgroups tuned, JOIN"
+    })
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void situationYieldsItsFiguresAndLosesNoUpdate(String library, Kind kind) throws IOException {
+        try (ProcessTrial trial = new ProcessTrial(kind, kind.nodes(3), 20)) {
+            trial.start(Library.named(library));
+            Map<Figure, Double> figures = new HashMap<>(trial.measure());
+
+            assertThat(figures.remove(Figure.LOST)).isZero();
+            assertThat(figures.values())
+                    .isNotEmpty()
+                    .allSatisfy(figure -> assertThat(figure).isPositive());
         }
     }
 }
