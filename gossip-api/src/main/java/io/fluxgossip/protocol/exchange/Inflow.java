@@ -74,7 +74,7 @@ final class Inflow {
         }
         isInMessage = false;
         hasPushed |= isPush;
-        standing.onMessage(bytes, nowMillis);
+        standing.onBytes(bytes);
     }
 
     /** Returns whether a push of a history that has had none yet may be arriving, or waiting behind other pushes. */

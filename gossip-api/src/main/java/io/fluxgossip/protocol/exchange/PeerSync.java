@@ -243,6 +243,10 @@ public final class PeerSync implements Conversation {
         return Math.max(parts.roundTrips().timeoutMillis(), Math.min(MIN_TIMEOUT_MILLIS, lastRoundTripMillis * 3 / 2));
     }
 
+    long lastRoundTripMillis() {
+        return lastRoundTripMillis;
+    }
+
     /** Returns how much longer the last answer has taken than the quickest one without entries, if there was one. */
     long transferMillis() {
         return lastRoundTripMillis - (shortestRoundTripMillis == Long.MAX_VALUE ? 0 : shortestRoundTripMillis);

@@ -44,11 +44,14 @@ final class SourceContest {
 
     private static final int MAX_DELIVERIES = 256;
 
+    /** An exchange that takes no longer than this has waited behind no packets of a thin line. */
+    private static final long IDLE_LINE_MILLIS = 3;
+
     /** If more connections are busy, the bottleneck is this node's own line, to which a trial would only add. */
     private static final int MAX_INFLOWS_FOR_TRIAL = 2;
 
-    /** Time after which another peer is first tried. The pause is eight times as long after each trial. */
-    private static final long FIRST_TRIAL_MILLIS = 1_500;
+    /** Time after which another peer is first tried. The pause is four times as long after each trial. */
+    private static final long FIRST_TRIAL_MILLIS = 3_000;
 
     private static final long MAX_TRIAL_PAUSE_MILLIS = 48_000;
 
@@ -80,8 +83,6 @@ final class SourceContest {
     static final class Standing {
         private long measuredSinceMillis;
         private long measuredBytes;
-        private int largestMessageBytes;
-        private long lastMessageMillis;
         private long trialPauseMillis = FIRST_TRIAL_MILLIS;
         private long slowUntilMillis;
 
@@ -89,26 +90,18 @@ final class SourceContest {
             measuredSinceMillis = nowMillis;
         }
 
-        void onMessage(int bytes, long nowMillis) {
+        void onBytes(int bytes) {
             measuredBytes += bytes;
-            largestMessageBytes = Math.max(largestMessageBytes, bytes);
-            lastMessageMillis = nowMillis;
-        }
-
-        /** Returns the size of the largest message so far; unlimited while one is taking more than twice as long. */
-        private long largestMessageBytes(long nowMillis) {
-            long arrivingBytes = measuredBytes
-                    * (nowMillis - lastMessageMillis)
-                    / Math.max(1, lastMessageMillis - measuredSinceMillis);
-            return arrivingBytes > 2L * largestMessageBytes ? Long.MAX_VALUE : largestMessageBytes;
         }
 
         boolean isGivenUp(long nowMillis) {
             return nowMillis < slowUntilMillis;
         }
 
-        private boolean isTrialDue(long nowMillis) {
-            return measuredBytes >= PushQueue.BULK_BYTES && nowMillis - measuredSinceMillis >= trialPauseMillis;
+        private boolean isTrialDue(long nowMillis, boolean isOwnLineIdle) {
+            long pauseMillis =
+                    isOwnLineIdle && trialPauseMillis == FIRST_TRIAL_MILLIS ? trialPauseMillis / 2 : trialPauseMillis;
+            return measuredBytes >= PushQueue.BULK_BYTES && nowMillis - measuredSinceMillis >= pauseMillis;
         }
 
         /** Begins a trial, and returns the bytes per millisecond since the last one. */
@@ -116,7 +109,7 @@ final class SourceContest {
             double speed = (double) measuredBytes / (nowMillis - measuredSinceMillis);
             measuredBytes = 0;
             measuredSinceMillis = nowMillis;
-            trialPauseMillis = Math.min(MAX_TRIAL_PAUSE_MILLIS, 8 * trialPauseMillis);
+            trialPauseMillis = Math.min(MAX_TRIAL_PAUSE_MILLIS, 4 * trialPauseMillis);
             return speed;
         }
 
@@ -200,27 +193,34 @@ final class SourceContest {
 
     /**
      * Begins a trial if one of the sources of a topic is due for one, and returns whether it did. The caller then
-     * requests the missing origins from the challenger, whose digest has just arrived.
+     * requests the missing origins from the challenger, whose digest has just arrived. If that answer had no delay,
+     * this node's own line is not the bottleneck, so a trial is cheap and the first one comes twice as soon.
      */
     boolean tryTrial(OpenTopic topic, Supplier<Stream<Inflow>> sources, PeerSync challenger) {
         if (inflows.isEmpty() || inflows.all().size() > MAX_INFLOWS_FOR_TRIAL) {
             return false;
         }
         long now = context.nowMillis();
+        boolean isOwnLineIdle = challenger.lastRoundTripMillis() <= IDLE_LINE_MILLIS;
         Standing source = sources.get()
-                .filter(inflow -> !inflow.sync.equals(challenger) && inflow.standing.isTrialDue(now))
+                .filter(inflow -> !inflow.sync.equals(challenger) && inflow.standing.isTrialDue(now, isOwnLineIdle))
                 .map(inflow -> inflow.standing)
                 .findFirst()
                 .orElse(null);
-        // A trial transfers at least one entry twice. With large entries it waits until the source has delivered about
-        // four times the largest entry, so that the repetition costs a quarter at most.
-        if (source == null
-                || Math.min(topic.config().limits().maxEntryBytes(), source.largestMessageBytes(now))
-                        > source.measuredBytes / 4 + 2L * context.config().deltaBytes()) {
+        if (source == null || (!isOwnLineIdle && isTrialTooCostly(source, topic))) {
             return false;
         }
         trial = new Trial(source, source.beginTrial(now), challenger, topic.name(), now);
         return true;
+    }
+
+    /**
+     * A trial transfers at least one entry twice. With large entries it waits until the source has delivered about four
+     * times the largest entry, so that the repetition costs a quarter at most.
+     */
+    private boolean isTrialTooCostly(Standing source, OpenTopic topic) {
+        return topic.config().limits().maxEntryBytes()
+                > source.measuredBytes / 4 + 2L * context.config().deltaBytes();
     }
 
     /**
