@@ -124,4 +124,25 @@ class ConfirmationsOnThinLineTest {
             assertThat(confirmedKeys).hasValue(keys);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"200, 4", "3000, 7"})
+    void writesOfALostWindowArePushedAgain(int keys, int seconds) {
+        TopicSpec<String, String> spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
+                .mode(Mode.sync(ofSeconds(1)).repairEvery(Duration.ofMinutes(10)));
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> topics = cluster.topics(spec);
+            topics.get(0).converged().subscribe();
+            cluster.advance(ofSeconds(10));
+            topics.get(0)
+                    .putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, "v")))
+                    .subscribe();
+            cluster.advance(ofMillis(950));
+
+            cluster.loss(1).advance(ofMillis(100));
+            cluster.loss(0).advance(ofSeconds(seconds));
+
+            assertThat(topics.get(1).size()).isEqualTo(keys);
+        }
+    }
 }

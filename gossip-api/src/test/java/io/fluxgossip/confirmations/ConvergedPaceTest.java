@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Converged state follows a write after one round trip, as long as that takes at most 25 inquiries a second. */
@@ -182,5 +183,18 @@ class ConvergedPaceTest {
         cluster.advance(ofSeconds(1));
 
         assertThat(requestsOfFirst).isEqualTo(2);
+    }
+
+    @Test
+    void burstOfManyKeysIsConfirmedAfterOneRoundTrip() {
+        Topic<String, String> topic = start(3);
+        List<Integer> sizes = new ArrayList<>();
+        topic.converged().subscribe(state -> sizes.add(state.entries().size()));
+        settle();
+
+        topic.putAll(Flux.range(0, 600).map(key -> Map.entry("k" + key, "v"))).subscribe();
+        cluster.advance(ofMillis(4));
+
+        assertThat(sizes).endsWith(600);
     }
 }

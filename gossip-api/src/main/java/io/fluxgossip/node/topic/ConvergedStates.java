@@ -131,7 +131,10 @@ final class ConvergedStates {
      * about those writes. The newest state is then confirmed instead.
      */
     private Mono<Moment> confirm(Moment candidate, Mono<Void> inquiry) {
-        return inquiry.then(moments.flux().next())
+        Mono<Moment> newestState = Mono.defer(() -> moments.currentNumber() == candidate.number()
+                ? Mono.just(candidate)
+                : moments.flux().next());
+        return inquiry.then(newestState)
                 .flatMap(newest -> newest.mayHaveWithdrawnWritesOf(candidate)
                         ? confirm(newest, inquiry)
                         : Mono.just(withoutExpired(candidate, newest)));

@@ -1,13 +1,14 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
-import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,31 +51,22 @@ abstract class KeyProof extends DirectProof {
     /** Returns the writes of the source that the comparison of a page has shown the target to lack. */
     abstract List<HashedWrite> missingIn(KeyRanges page, KeyFindings findings);
 
-    /** Returns the missing writes for the next request. */
-    abstract List<HashedWrite> createList(int maxBytes, boolean isRetry);
+    /** Creates a request that lists missing writes. */
+    abstract ReceiptRequest createListRequest(long number, int maxBytes, boolean isRetry);
 
-    /** Returns whether a listed write need no longer be waited for, given the member's answer about it. */
-    abstract boolean isResolved(boolean isLackedByMember);
-
-    /** Records the answer to a list of writes, after the resolved ones have been removed. */
-    abstract void onListAnswered(int listedCount, int resolvedCount);
-
-    /** Returns whether the states are so likely to be equal by now that their checksums are compared before a list. */
-    boolean mayChecksumReplaceList() {
-        return false;
-    }
-
-    /** Records the answer to a request that had only the checksum of the whole state. */
-    void onChecksumCompared(boolean isEqual) {}
+    /** Removes the writes that need no longer be waited for, given the member's answer to a list. */
+    abstract void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings);
 
     /** Decides at which position the next page ends at the latest. */
     long choosePageEnd() {
         return KeyRanges.POSITIONS;
     }
 
-    /** Returns missing writes at even distances in their order, including the first and the last. */
+    /** Returns missing writes at even distances in the order of their times, including the oldest and the newest. */
     final List<HashedWrite> sample() {
-        List<HashedWrite> all = List.copyOf(missingWrites.values());
+        List<HashedWrite> all = missingWrites.values().stream()
+                .sorted(Comparator.comparing(HashedWrite::version))
+                .toList();
         return all.size() <= SAMPLE_WRITES
                 ? all
                 : IntStream.range(0, SAMPLE_WRITES)
@@ -104,42 +96,33 @@ abstract class KeyProof extends DirectProof {
 
     @Override
     public final ReceiptRequest createRequest(long number, int maxBytes, boolean isRetry) {
-        if (!isComparing() && !mayChecksumReplaceList()) {
-            return listRequest(number, createList(maxBytes, isRetry));
+        if (!isComparing()) {
+            return createListRequest(number, maxBytes, isRetry);
         }
         // The first request contains only the checksum of the whole state, which is enough if both are equal.
-        KeyRanges ranges = isComparing() && knowsMemberReplica()
-                ? KeyComparison.createPage(topic, comparedUpTo, choosePageEnd())
-                : new KeyRanges(KeyComparison.encodeChecksum(topic.confirmableState()), 0, 1, List.of());
-        return new ReceiptRequest(number, topic.name(), self, 0, List.of(), ranges, null);
+        if (!knowsMemberReplica()) {
+            return checksumRequest(number, List.of());
+        }
+        KeyRanges page = KeyComparison.createPage(topic, comparedUpTo, choosePageEnd());
+        return new ReceiptRequest(number, topic.name(), self, 0, List.of(), page, null);
     }
 
-    /** Adds the missing writes that a compared page has shown, or removes the listed writes that are resolved. */
+    /** Returns a request that lists these writes, and has the checksums of the whole states compared. */
+    final ReceiptRequest checksumRequest(long number, List<HashedWrite> writes) {
+        KeyRanges state = new KeyRanges(KeyComparison.encodeChecksum(topic.confirmableState()), 0, 1, List.of());
+        return new ReceiptRequest(number, topic.name(), self, 0, writes, state, null);
+    }
+
+    /** Removes the listed writes that are resolved, or adds the missing writes that a compared page has shown. */
     @Override
     final void onEvidence(ReceiptRequest request, ReceiptAnswer answer) {
         KeyFindings findings = answer.keys();
-        if (findings == null) {
-            return;
-        }
         KeyRanges page = request.ranges();
-        if (page != null && page.sums().isEmpty()) {
-            onChecksumCompared(findings.comparedUpTo() == KeyRanges.POSITIONS);
-        }
-        if (page != null) {
+        if (findings != null && !request.writes().isEmpty()) {
+            onListAnswered(request, answer.receipt(), findings);
+        } else if (findings != null && page != null) {
             missingIn(page, findings).forEach(write -> missingWrites.putIfAbsent(write.keyHash(), write));
             comparedUpTo = Math.min(KeyRanges.POSITIONS, Math.max(comparedUpTo, findings.comparedUpTo()));
-        }
-        BitSet lackedByMember = findings.marked();
-        List<HashedWrite> listed = request.writes();
-        int resolved = 0;
-        for (int i = 0; i < listed.size(); i++) {
-            if (isResolved(lackedByMember.get(i))) {
-                missingWrites.remove(listed.get(i).keyHash());
-                resolved++;
-            }
-        }
-        if (!listed.isEmpty()) {
-            onListAnswered(listed.size(), resolved);
         }
     }
 

@@ -1,12 +1,19 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.link.PushQueue;
+import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.store.WrittenKeys;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -16,8 +23,8 @@ import java.util.List;
  * <p>On a thin line, a list takes room from the writes that it asks about, and each node that asks sends its own. So
  * a member that is behind is only sent a sample of the missing writes, and answers again when it has them. The last of
  * them is the newest, so the others have usually arrived by then, and are listed once, unless the checksums of the
- * states are equal by then. A list that would be bulk also waits for such a sample, unless the member has just
- * confirmed bulk.
+ * states are equal by then. A list that would be bulk also waits for such a sample, unless the member has kept up with
+ * bulk before.
  */
 final class KeysAtMember extends KeyProof {
 
@@ -26,25 +33,28 @@ final class KeysAtMember extends KeyProof {
     /** Number of writes from which a list is bulk. */
     private static final int BULK_WRITES = PushQueue.BULK_BYTES / HashedWrite.BYTES;
 
-    /** What the last list has shown of the member. */
-    private enum Standing {
-        /** There was none, or it has confirmed a short one. */
-        UNTESTED,
-        /** It has just confirmed a sample. */
-        CAUGHT_UP,
-        /** It has confirmed bulk, or a sample before the last request. */
-        KEEPING_UP,
-        /** It has not confirmed all of the list, or was late in the last proof. */
-        BEHIND
+    /** Number of writes that one repair pushes at most. */
+    private static final int REPAIRED_WRITES = DigestRequest.Writes.MOST;
+
+    /** What the member may be sent next. */
+    private enum Allowance {
+        /** A sample: it has not confirmed the last list, or was late in the last proof. */
+        SAMPLE,
+        /** A list, unless that would be bulk. */
+        SHORT_LIST,
+        ANY_LIST
     }
 
-    private Standing standing = Standing.UNTESTED;
+    private Allowance allowance = Allowance.SHORT_LIST;
 
-    /** Whether a list of the running proof has timed out. The next proof then begins with a sample. */
+    /** Whether a list of the running proof has timed out. */
     private boolean wasLate;
 
-    /** The last list if it was a sample; empty otherwise. */
-    private List<HashedWrite> lastSample = List.of();
+    /** Whether a proof has had bulk to confirm since the member was last late. */
+    private boolean hasKeptUpWithBulk;
+
+    /** The writes that the last complete list has shown the member to lack, and that have not been pushed since. */
+    private final Deque<HashedWrite> unrepaired = new ArrayDeque<>();
 
     /** The position in the replica's {@link WrittenKeys} when the last proof began. */
     private long writeLogPosition = NO_PROOF;
@@ -63,9 +73,14 @@ final class KeysAtMember extends KeyProof {
         }
         writeLogPosition = writeLog.mark();
         if (wasLate) {
-            standing = Standing.BEHIND;
+            allowance = Allowance.SAMPLE;
+            hasKeptUpWithBulk = false;
+        } else {
+            allowance = hasKeptUpWithBulk ? Allowance.ANY_LIST : Allowance.SHORT_LIST;
         }
+        hasKeptUpWithBulk |= missingWrites.size() >= BULK_WRITES;
         wasLate = false;
+        unrepaired.clear();
     }
 
     private void addLastWriteOf(long keyHash) {
@@ -75,10 +90,7 @@ final class KeysAtMember extends KeyProof {
     @Override
     void discardEvidence() {
         super.discardEvidence();
-        wasLate = false;
         writeLogPosition = NO_PROOF;
-        standing = Standing.UNTESTED;
-        lastSample = List.of();
     }
 
     @Override
@@ -86,49 +98,49 @@ final class KeysAtMember extends KeyProof {
         return KeyComparison.writesMissingAtPeer(replica, page, findings);
     }
 
+    /**
+     * A sample comes with the checksum of the state, which the member compares when it has all writes of the sample.
+     */
     @Override
-    List<HashedWrite> createList(int maxBytes, boolean isRetry) {
+    ReceiptRequest createListRequest(long number, int maxBytes, boolean isRetry) {
         if (isRetry) {
             wasLate = true;
             removeWritesNoLongerHeld();
         }
-        lastSample = needsSample() ? sample() : List.of();
-        standing = Standing.BEHIND;
-        return KeyComparison.firstThatFit(lastSample.isEmpty() ? missingWrites.values() : lastSample, maxBytes);
+        boolean isSample = needsSample();
+        allowance = Allowance.SAMPLE;
+        return isSample
+                ? checksumRequest(number, KeyComparison.firstThatFit(sample(), maxBytes))
+                : listRequest(number, KeyComparison.firstThatFit(missingWrites.values(), maxBytes));
     }
 
     private boolean needsSample() {
-        return switch (standing) {
-            case UNTESTED -> missingWrites.size() >= BULK_WRITES;
-            case CAUGHT_UP, KEEPING_UP -> false;
-            case BEHIND -> missingWrites.size() > SAMPLE_WRITES;
+        return switch (allowance) {
+            case SAMPLE -> missingWrites.size() > SAMPLE_WRITES;
+            case SHORT_LIST -> missingWrites.size() >= BULK_WRITES;
+            case ANY_LIST -> false;
         };
     }
 
     @Override
-    void onListAnswered(int listedCount, int resolvedCount) {
-        if (resolvedCount < listedCount) {
-            return;
+    void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings) {
+        if (receipt == Receipt.HELD) {
+            allowance = Allowance.ANY_LIST;
         }
-        if (!lastSample.isEmpty()) {
-            standing = Standing.CAUGHT_UP;
-        } else {
-            standing = listedCount >= BULK_WRITES ? Standing.KEEPING_UP : Standing.UNTESTED;
-        }
-    }
-
-    @Override
-    boolean mayChecksumReplaceList() {
-        return standing == Standing.CAUGHT_UP && missingWrites.size() >= BULK_WRITES;
-    }
-
-    @Override
-    void onChecksumCompared(boolean isEqual) {
-        if (isEqual) {
+        if (request.ranges() == null) {
+            unrepaired.clear();
+            BitSet lacked = findings.marked();
+            for (int i = 0; i < request.writes().size(); i++) {
+                if (lacked.get(i)) {
+                    unrepaired.add(request.writes().get(i));
+                } else {
+                    missingWrites.remove(request.writes().get(i).keyHash());
+                }
+            }
+        } else if (findings.comparedUpTo() == KeyRanges.POSITIONS) {
             missingWrites.clear();
-            standing = Standing.UNTESTED;
-        } else if (standing == Standing.CAUGHT_UP) {
-            standing = Standing.KEEPING_UP;
+        } else if (receipt == Receipt.HELD) {
+            request.writes().forEach(write -> missingWrites.remove(write.keyHash()));
         }
     }
 
@@ -141,23 +153,20 @@ final class KeysAtMember extends KeyProof {
         missingWrites.replaceAll((keyHash, write) -> replica.heldWrites().toHashedWrite(keyHash, write.version()));
     }
 
-    @Override
-    boolean isResolved(boolean isLackedByMember) {
-        return !isLackedByMember;
-    }
-
-    /** A sample is only offered: if it overtook the other writes, its confirmation would say nothing about them. */
+    /**
+     * Pushes writes that the member is known to lack. A sample is only offered: if it overtook the other writes, its
+     * confirmation would say nothing about them.
+     */
     @Override
     public void repair(NodeId member, WriteTransfer transfer) {
-        if (lastSample.isEmpty()) {
-            transfer.push(member, topic, missingWrites.values());
+        List<HashedWrite> next = new ArrayList<>();
+        while (!unrepaired.isEmpty() && next.size() < REPAIRED_WRITES) {
+            next.add(unrepaired.remove());
+        }
+        if (next.isEmpty()) {
+            transfer.offer(member, topic, sample());
         } else {
-            transfer.offer(
-                    member,
-                    topic,
-                    lastSample.stream()
-                            .filter(write -> missingWrites.containsKey(write.keyHash()))
-                            .toList());
+            transfer.push(member, topic, next);
         }
     }
 }

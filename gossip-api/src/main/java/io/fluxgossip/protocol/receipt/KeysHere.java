@@ -1,10 +1,13 @@
 package io.fluxgossip.protocol.receipt;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -49,21 +52,20 @@ final class KeysHere extends KeyProof {
     }
 
     @Override
-    List<HashedWrite> createList(int maxBytes, boolean isRetry) {
-        return KeyComparison.firstThatFit(hasLastListHelped ? missingWrites.values() : sample(), maxBytes).stream()
-                .map(KeyProof::withoutEndedFlag)
-                .toList();
+    ReceiptRequest createListRequest(long number, int maxBytes, boolean isRetry) {
+        List<HashedWrite> listed =
+                KeyComparison.firstThatFit(hasLastListHelped ? missingWrites.values() : sample(), maxBytes);
+        return listRequest(
+                number, listed.stream().map(KeyProof::withoutEndedFlag).toList());
     }
 
     /** A write that the member no longer holds will not arrive. */
     @Override
-    boolean isResolved(boolean isLackedByMember) {
-        return isLackedByMember;
-    }
-
-    @Override
-    void onListAnswered(int listedCount, int resolvedCount) {
-        hasLastListHelped = resolvedCount == listedCount;
+    void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings) {
+        List<HashedWrite> listed = request.writes();
+        BitSet lacked = findings.marked().get(0, listed.size());
+        lacked.stream().forEach(index -> missingWrites.remove(listed.get(index).keyHash()));
+        hasLastListHelped = lacked.cardinality() == listed.size();
     }
 
     @Override

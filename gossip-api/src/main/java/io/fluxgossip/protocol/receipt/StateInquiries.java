@@ -237,6 +237,7 @@ final class StateInquiries {
         private boolean isAnswerExpected() {
             return question != null
                     && !receipt().isRefusal()
+                    && question.sentTo.stream().allMatch(links::isConnected)
                     && context.nowMillis() < sentMillis + router.answerMillis();
         }
 
@@ -338,7 +339,6 @@ final class StateInquiries {
 
         /** Sends the request that the proof needs next, or repeats the unanswered one. */
         private void send() {
-
             sentMillis = context.nowMillis();
             if (proof.needsDigest()) {
                 digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
