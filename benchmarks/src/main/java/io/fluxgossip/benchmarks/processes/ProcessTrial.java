@@ -98,7 +98,10 @@ final class ProcessTrial implements AutoCloseable {
             joinNanos = answerOf(processes.get(number));
         }
         awaitIdle();
-        if (!kind.startsAfresh()) {
+        if (kind == Kind.RARELY_CONFIRMED || kind == Kind.CONVERGED) {
+            // At a higher rate, only one of the two would run its code for each write.
+            run(new Step(500, 25, 1));
+        } else if (!kind.startsAfresh()) {
             run(new Step(24_000, WARM_UP_DELIVERIES / nodes, 1));
         }
         if (kind == Kind.TLS || (Kind.OF_SPEED.contains(kind) && !kind.startsAfresh())) {
