@@ -36,7 +36,7 @@ public final class LogLines implements AutoCloseable {
     }
 
     /** Captures the log of nodes from the level INFO on. */
-    static LogLines ofAllLevels() {
+    public static LogLines ofAllLevels() {
         LogLines log = new LogLines();
         log.logger.setLevel(Level.INFO);
         return log;
@@ -56,6 +56,14 @@ public final class LogLines implements AutoCloseable {
         return warnings().stream()
                 .filter(line -> List.of(parts).stream().allMatch(line::contains))
                 .count();
+    }
+
+    /** Counts the lines of any level that contain all of these parts. */
+    public long countAtAnyLevel(String... parts) {
+        return new ArrayList<>(lines.list)
+                .stream()
+                        .filter(event -> Stream.of(parts).allMatch(event.getFormattedMessage()::contains))
+                        .count();
     }
 
     public List<String> warnings() {

@@ -282,7 +282,7 @@ public final class Connections {
     private void logDialFailure(NodeId peer, Address address, Throwable failure, Dialer activeDialer) {
         loop.background().submit(() -> {
             if (!sessions.containsKey(peer) && !members.isObserver(peer)) {
-                activeDialer.logFailureOnce(address, failure);
+                activeDialer.logFailure(address, failure, loop.now(), /* isNeeded= */ !members.isAbsent(peer));
             }
         });
     }

@@ -26,7 +26,16 @@ public final class Dialer {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
+    /** A logger of its own, so that the command line can show failed attempts without all other information. */
+    private static final Logger FAILURES = Loggers.getLogger(GossipNode.class.getName() + ".dial");
+
     private static final int MAX_REMEMBERED_ADDRESSES = 4_096;
+
+    /** Time for which an address that this node needs has to be unreachable before that is a warning. */
+    private static final long WARNING_DELAY_MILLIS = 30_000;
+
+    /** @param sinceMillis the time of the first failure since the address was last reached */
+    private record LoggedFailure(long sinceMillis, boolean wasWarning) {}
 
     private final Transport.Listener listener;
     private final NodeId self;
@@ -35,11 +44,8 @@ public final class Dialer {
     /** The addresses to which a connection that this node has dialled is open. */
     private final Set<Address> connectedAddresses = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Whether the failure that was last logged for an address was a refusal. If there are too many, all are removed,
-     * and may be logged again.
-     */
-    private final Map<Address, Boolean> loggedFailures = new ConcurrentHashMap<>();
+    /** The addresses that cannot be reached. If there are too many, all are removed, and may be logged again. */
+    private final Map<Address, LoggedFailure> loggedFailures = new ConcurrentHashMap<>();
 
     /** The node that answered last at each dialled address. Beyond the limit, the oldest addresses are evicted. */
     private final Map<String, NodeId> lastNodeByAddress =
@@ -92,17 +98,35 @@ public final class Dialer {
     }
 
     /**
-     * Logs that an address cannot be reached, once until it is reached again, and once more if a node refuses there.
+     * Logs that an address cannot be reached, once until it is reached again. That is normal while instances start and
+     * stop. It is a warning, also once, if the node there refuses this one, or if the address is needed and stays
+     * unreachable.
+     *
+     * @param isNeeded whether a member is up at the address, or this node is still searching for its cluster
      */
-    public void logFailureOnce(Address address, Throwable failure) {
+    public void logFailure(Address address, Throwable failure, long nowMillis, boolean isNeeded) {
         if (loggedFailures.size() >= MAX_REMEMBERED_ADDRESSES) {
             loggedFailures.clear();
         }
-        boolean isRefusal = failure instanceof ConnectionRefusedException;
-        if (loggedFailures.putIfAbsent(address, isRefusal) == null
-                || (isRefusal && loggedFailures.replace(address, false, true))) {
-            LOG.warn("{} cannot connect to {}, retrying: {}", self, address, GossipException.reasonOf(failure));
+        LoggedFailure logged = loggedFailures.get(address);
+        long sinceMillis = logged == null ? nowMillis : logged.sinceMillis();
+        boolean needsPerson = isLasting(failure) || (isNeeded && nowMillis - sinceMillis >= WARNING_DELAY_MILLIS);
+        if (logged == null || (needsPerson && !logged.wasWarning())) {
+            loggedFailures.put(address, new LoggedFailure(sinceMillis, needsPerson));
+            String line = self + " cannot connect to " + address + ", retrying: " + GossipException.reasonOf(failure);
+            if (needsPerson) {
+                LOG.warn("{}", line);
+            } else {
+                FAILURES.info("{}", line);
+            }
         }
+    }
+
+    /** Other refusals end by themselves, such as that of a node that is still starting. */
+    private static boolean isLasting(Throwable failure) {
+        return failure instanceof ConnectionRefusedException refused
+                && refused.reason() != ConnectionRefusedException.Reason.OTHER
+                && refused.reason() != ConnectionRefusedException.Reason.SELF;
     }
 
     private Mono<Transport.Connection> dial(Address address) {

@@ -1,9 +1,12 @@
 package io.fluxgossip.node.join;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
+import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.receipt.Goal;
@@ -27,10 +30,14 @@ public final class Handovers {
     private static final long TOTAL_MILLIS = 15_000;
 
     private final Loop loop;
+    private final GossipCore core;
+    private final Members members;
     private final Waits waits;
     private final Joining joining;
 
-    public Handovers(Loop loop, Waits waits, Joining joining) {
+    public Handovers(Loop loop, GossipCore core, Members members, Waits waits, Joining joining) {
+        this.core = core;
+        this.members = members;
         this.loop = loop;
         this.waits = waits;
         this.joining = joining;
@@ -68,11 +75,20 @@ public final class Handovers {
         if (progress.status() != WaitStatus.MET) {
             return String.join(", ", progress.notes());
         }
-        progress.lastCopies()
-                .forEach(topic -> LOG.warn(
-                        "{} takes the last copy of topic '{}' out of the cluster: no other member has it open",
-                        loop.id().name(),
-                        topic));
+        progress.lastCopies().forEach(this::logLastCopy);
         return null;
+    }
+
+    /** An instance that has always been alone, as on a laptop, is expected to lose its state. */
+    private void logLastCopy(String topic) {
+        String line =
+                "{} takes the last copy of topic '{}' out of the cluster, with {} keys: no member that stays has it"
+                        + " open";
+        int keys = core.replica(topic).size();
+        if (members.hasHadMembers()) {
+            LOG.warn(line, loop.id().name(), topic, keys);
+        } else {
+            ProgressLog.info(line, loop.id().name(), topic, keys);
+        }
     }
 }

@@ -29,6 +29,11 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
+    /**
+     * Number of failed lookups, about 26 s, before that is a warning. The name of a new service is unknown at first.
+     */
+    private static final int FAILURES_BEFORE_WARNING = 10;
+
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
 
     /**
@@ -81,6 +86,8 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
         /** Reports a failed lookup, and emits nothing, so that the node keeps the previous addresses. */
         <T> Mono<T> onFailure(String reason) {
             if (consecutiveFailures == 0) {
+                LOG.info("seeds {} cannot be resolved yet: {}", name, reason);
+            } else if (consecutiveFailures == FAILURES_BEFORE_WARNING) {
                 LOG.warn(
                         "seeds {} cannot be resolved, retrying every {} s at most: {}",
                         name,

@@ -191,7 +191,7 @@ public final class SeedSearch {
         seed.failure = failure;
         revision++;
         if (failure != null && isWorthDialling(seed.address)) {
-            dialer().logFailureOnce(seed.address, failure);
+            dialer().logFailure(seed.address, failure, loop.now(), /* isNeeded= */ !members.hasLocalNodeJoined());
         }
         scheduleRetry(seed);
     }
@@ -257,7 +257,9 @@ public final class SeedSearch {
         if (isWorthDialling(address)) {
             dialer().connect(address)
                     .contextWrite(DroppedErrors.logAtDebugLevel())
-                    .subscribe(connection -> {}, failure -> dialer().logFailureOnce(address, failure));
+                    .subscribe(
+                            connection -> {},
+                            failure -> dialer().logFailure(address, failure, loop.now(), /* isNeeded= */ false));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.member;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.MemberStatus;
@@ -8,12 +9,16 @@ import io.fluxgossip.node.loop.ThrottledLog;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
- * Logs members that join, return, restart, leave and fail, for {@link Members}. The rate of lines is limited.
- * Suspicions are not logged, since most of them are wrong.
+ * Logs members that join, return, restart, leave and fail, for {@link Members}. A failure is a warning. The rate of
+ * lines is limited. Suspicions are not logged, since most of them are wrong.
  */
 final class MemberLog {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final NodeId self;
     private final ThrottledLog lines;
@@ -30,14 +35,22 @@ final class MemberLog {
                 write(current, previous == null ? "has joined" : "is back");
             }
         } else if (!current.isPresent()) {
-            write(current, current.state() == MemberStatus.LEFT ? "has left" : "has failed: it does not answer");
+            if (current.state() == MemberStatus.LEFT) {
+                write(current, "has left");
+            } else {
+                lines.write(describe(current, "has failed: it does not answer"), line -> LOG.warn("{}", line));
+            }
         } else if (!current.id().equals(previous.id())) {
             write(current, "has restarted");
         }
     }
 
     private void write(Member member, String event) {
+        lines.write(describe(member, event));
+    }
+
+    private String describe(Member member, String event) {
         String at = member.address().isEmpty() ? "" : " at " + member.address();
-        lines.write(self.name() + ": " + member.name() + at + " " + event);
+        return self.name() + ": " + member.name() + at + " " + event;
     }
 }

@@ -59,6 +59,7 @@ public final class Members {
     private final Scheduler timers;
     private final MemberLog log;
     private volatile long lastArrivalNanos;
+    private volatile boolean hasHadMembers;
     private volatile Census census = new Census(0, 0, 0, 0);
 
     /** The states as the core has reported them, by name. */
@@ -123,6 +124,7 @@ public final class Members {
         if (member.isPresent()
                 && (previous == null || !previous.isPresent() || !previous.id().equals(member.id()))) {
             lastArrivalNanos = timers.now(TimeUnit.NANOSECONDS);
+            hasHadMembers = true;
         }
         states.put(member.name(), memberState);
         if (member.state() == MemberStatus.FAILED) {
@@ -198,6 +200,15 @@ public final class Members {
     Capabilities capabilitiesOf(NodeId member) {
         MemberState state = states.get(member.name());
         return new Capabilities(state == null ? 0 : state.capabilities());
+    }
+
+    public boolean hasLocalNodeJoined() {
+        return hasLocalNodeJoined;
+    }
+
+    /** Returns whether any other member has ever been up. */
+    public boolean hasHadMembers() {
+        return hasHadMembers;
     }
 
     /** Records that this node belongs to a cluster, which makes all present members joined. */

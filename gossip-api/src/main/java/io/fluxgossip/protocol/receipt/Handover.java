@@ -189,10 +189,11 @@ final class Handover implements Wait.Machine {
 
     @Override
     public List<String> lastCopies(WaitStatus status) {
-        return status != WaitStatus.MET || roster.present().isEmpty()
+        return status != WaitStatus.MET || !roster.hasJoined()
                 ? List.of()
                 : topics().stream()
-                        .filter(topic -> topic.recipients().isEmpty() && hasValuesToPreserve(topic))
+                        .filter(topic -> topic.recipients().all().stream().allMatch(roster::isLeaving))
+                        .filter(topic -> !topic.config().isDurable() && hasValuesToPreserve(topic))
                         .map(OpenTopic::name)
                         .toList();
     }
