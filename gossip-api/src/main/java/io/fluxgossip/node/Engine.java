@@ -13,6 +13,7 @@ import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.health.BacklogWatch;
 import io.fluxgossip.node.health.ClockWatch;
 import io.fluxgossip.node.health.HealthMonitor;
+import io.fluxgossip.node.health.LimitWatch;
 import io.fluxgossip.node.health.OwnCertificate;
 import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.Joining;
@@ -84,6 +85,7 @@ public final class Engine implements Transport.Host {
     private final HealthMonitor healthMonitor;
     private final ClockWatch clockWatch;
     private final BacklogWatch backlogWatch;
+    private final LimitWatch limitWatch;
     private final OwnCertificate certificate;
 
     /**
@@ -115,7 +117,7 @@ public final class Engine implements Transport.Host {
         this.meters.register(certificate);
         this.connections = new Connections(loop, core, members);
         this.waits = new Waits(loop, core);
-        this.handovers = new Handovers(loop, waits, joining);
+        this.handovers = new Handovers(loop, core, members, waits, joining);
         this.durableTopics = new DurableTopics(loop, core, healthMonitor, meters, members, contents);
 
         this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), this::listTopics);
@@ -146,7 +148,8 @@ public final class Engine implements Transport.Host {
                 healthMonitor,
                 durableTopics,
                 checks);
-        pipeline.begin(new ReportDispatcher(core.self(), topics, members, waits, meters));
+        this.limitWatch = new LimitWatch(core, healthMonitor, topics::isPartial);
+        pipeline.begin(new ReportDispatcher(core.self(), topics, members, waits, meters, limitWatch));
     }
 
     private TopicList listTopics(NodeId peer, String after) {
@@ -182,6 +185,7 @@ public final class Engine implements Transport.Host {
                 .ifPresent(own -> loop.submitInput(now -> core.setAddress(now, advertisedAddress(own))));
         joining.check(loop.now());
         backlogWatch.check(loop.now());
+        limitWatch.check(loop.now());
         durableTopics.checkReading();
 
         healthMonitor.check(loop.now(), core.localHealth(), clockWatch.isWrong(), core.namesake());

@@ -93,8 +93,13 @@ final class LocalNode implements GossipNode, SharedTopics {
         return transport
                 .listen(engine)
                 .<GossipNode>map(listener -> {
+                    Address bound = listener.boundAddress();
                     ProgressLog.info(
-                            "{} of cluster {} is listening on {}", engine.id(), settings.cluster(), listener.address());
+                            "{} of cluster {} is listening on {}{}",
+                            engine.id(),
+                            settings.cluster(),
+                            bound,
+                            bound.equals(listener.address()) ? "" : ", and advertises " + listener.address());
                     return new LocalNode(engine, listener, engine.start(listener));
                 })
                 .doOnError(failure -> engine.close());
@@ -164,6 +169,26 @@ final class LocalNode implements GossipNode, SharedTopics {
     @Override
     public void setStarting(boolean isStarting) {
         engine.topics().setApplicationStarting(isStarting);
+    }
+
+    @Override
+    public Mono<Fetch> fetchOf(Set<String> topics) {
+        return engine.topics().fetchOf(topics);
+    }
+
+    @Override
+    public Mono<Void> whenReady(Set<String> topics) {
+        return engine.topics().ready(topics::contains);
+    }
+
+    @Override
+    public boolean isHeldBack() {
+        return engine.topics().isNodeHeldBack();
+    }
+
+    @Override
+    public boolean isTimeStanding() {
+        return engine.loop().isVirtualTimePaused();
     }
 
     @Override

@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
@@ -405,6 +407,35 @@ public final class LocalTopics {
 
     void setApplicationStarting(boolean isStarting) {
         checks.setApplicationStarting(isStarting);
+    }
+
+    boolean isPartial(String name) {
+        LocalTopic<?, ?> topic = topics.get(name);
+        return topic != null && topic.spec().config().isPartial();
+    }
+
+    /** See {@link SharedTopics#fetchOf}. */
+    Mono<SharedTopics.Fetch> fetchOf(Set<String> names) {
+        return loop.background().internalCall(() -> {
+            List<LocalTopic<?, ?>> selected = names.stream()
+                    .sorted()
+                    .<LocalTopic<?, ?>>flatMap(name -> Stream.ofNullable(topics.get(name)))
+                    .toList();
+            List<LocalTopic<?, ?>> waiting = selected.stream()
+                    .filter(topic -> !topic.readyGate().isOpen())
+                    .toList();
+            return new SharedTopics.Fetch(
+                    waiting.stream().map(LocalTopic::name).toList(),
+                    selected.stream().mapToLong(LocalTopic::fetchedCount).sum(),
+                    waiting.stream()
+                            .flatMap(topic -> obstacleOf(topic).stream())
+                            .toList());
+        });
+    }
+
+    private Optional<String> obstacleOf(LocalTopic<?, ?> topic) {
+        return Optional.ofNullable(topic.inlet().heldBackReason())
+                .or(() -> Optional.ofNullable(health.lackOfRoomIn(topic.name())));
     }
 
     boolean isNodeHeldBack() {

@@ -2,6 +2,7 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.health.LimitWatch;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.protocol.context.Effect;
@@ -22,8 +23,10 @@ final class ReportDispatcher implements Effect.Listener {
     private final Members members;
     private final Waits waits;
     private final Meters meters;
+    private final LimitWatch limits;
 
-    ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters) {
+    ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters, LimitWatch limits) {
+        this.limits = limits;
         this.self = self;
         this.topics = topics;
         this.members = members;
@@ -86,5 +89,6 @@ final class ReportDispatcher implements Effect.Listener {
     @Override
     public void refused(Effect.Refused refused) {
         meters.refused(refused.reason());
+        limits.onRefusal();
     }
 }

@@ -5,6 +5,7 @@ import io.fluxgossip.model.NodeId;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * The access of the library's other modules and of a simulated cluster to the insides of a node. Not for applications.
@@ -33,6 +34,30 @@ public interface SharedTopics {
      * topic that is opened meanwhile, even if {@code ready()} has completed for earlier ones.
      */
     void setStarting(boolean isStarting);
+
+    /**
+     * How far some topics are from being ready.
+     *
+     * @param waiting the topics that are not ready
+     * @param entries the number of entries that have been fetched; it grows as long as there is progress
+     * @param obstacles why waiting does not help: topics are held back, or lack room
+     */
+    record Fetch(List<String> waiting, long entries, List<String> obstacles) {}
+
+    /** Emits how far those of these topics are that are open. Fails if the node is closed. */
+    Mono<Fetch> fetchOf(Set<String> topics);
+
+    /**
+     * Completes when those of these topics are ready that are open. Unlike {@code ready()}, it leaves later topics to
+     * be checked.
+     */
+    Mono<Void> whenReady(Set<String> topics);
+
+    /** Returns whether a strict node is kept from serving. A change of that comes with a change of the health. */
+    boolean isHeldBack();
+
+    /** Returns whether the node runs in virtual time that only its test advances, so that no caller may wait for it. */
+    boolean isTimeStanding();
 
     /** Sets a reason of health that leaves the state as it is; null removes that of the subject. */
     void setRemark(String subject, @Nullable String reason);

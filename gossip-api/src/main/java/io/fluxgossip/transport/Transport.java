@@ -65,6 +65,11 @@ public interface Transport {
         /** The address at which other nodes reach it. */
         Address address();
 
+        /** The address at which it listens. It differs from {@link #address} behind a proxy, and for a wildcard. */
+        default Address boundAddress() {
+            return address();
+        }
+
         /**
          * Dials. Emits the connection once the peer's hello is accepted, after {@link Host#connected} was called with
          * it; fails with a {@link ConnectionRefusedException} if either side refuses the other.

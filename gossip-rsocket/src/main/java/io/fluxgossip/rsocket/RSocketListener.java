@@ -165,6 +165,12 @@ final class RSocketListener implements Transport.Listener {
         return address;
     }
 
+    @Override
+    public Address boundAddress() {
+        DisposableServer bound = server;
+        return bound == null ? address : new Address(spec.bind().host(), bound.port());
+    }
+
     private Hello hello() {
         return host.hello(address);
     }

@@ -59,9 +59,6 @@ public final class HealthMonitor {
 
     private volatile Health health;
 
-    /** Whether any other member has ever been up. */
-    private boolean hasHadMembers;
-
     /** Whether all other members are gone and some have failed. It stays true until a member is up again. */
     private boolean isIsolated;
 
@@ -142,6 +139,26 @@ public final class HealthMonitor {
                         + ". Raise it, delete keys, or declare the topic partial()"));
     }
 
+    /**
+     * Sets the limit because of which a topic lacks entries; null if there is none. A topic that is not ready says so
+     * already.
+     */
+    void setLackingEntries(String topic, @Nullable String limit) {
+        boolean isReported = limit != null && !incompleteTopics.containsKey(topic);
+        setRemark(
+                "limit of " + topic,
+                isReported
+                        ? "topic '" + topic + "' lacks entries that members hold, because of this node's limit of "
+                                + limit + ". Raise it, delete keys, or declare the topic partial()"
+                        : null);
+    }
+
+    /** Returns why a topic cannot become ready for lack of room; null if it can. */
+    public @Nullable String lackOfRoomIn(String topic) {
+        assert loop.isWithin();
+        return incompleteTopics.get(topic);
+    }
+
     /** Sets a reason that leaves the state as it is, for the next check; null removes that of the subject. */
     public void setRemark(String subject, @Nullable String reason) {
         assert loop.isWithin();
@@ -165,10 +182,10 @@ public final class HealthMonitor {
         isHeapNearlyFull = heapBudget.isNearlyFull();
         Members.Census census = members.census();
         boolean isAlone = census.present() == 0;
-        hasHadMembers |= !isAlone;
+
         if (!isAlone) {
             isIsolated = false;
-        } else if (!isIsolated && hasHadMembers && census.failed() > 0) {
+        } else if (!isIsolated && members.hasHadMembers() && census.failed() > 0) {
             isIsolated = !members.failedWithin(RECENT_FAILURE).isEmpty();
         }
         if (isLeaving) {

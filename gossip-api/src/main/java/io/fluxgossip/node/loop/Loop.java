@@ -237,7 +237,7 @@ public final class Loop {
         return !Schedulers.isInNonBlockingThread() && !isVirtualTimePaused() && !isWithin() && !IS_EVENT_LOOP.get();
     }
 
-    private boolean isVirtualTimePaused() {
+    public boolean isVirtualTimePaused() {
         return timers instanceof SteppedTime time && time.isStanding();
     }
 

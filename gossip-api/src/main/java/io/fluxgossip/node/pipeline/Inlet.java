@@ -525,6 +525,12 @@ public final class Inlet {
         }
     }
 
+    /** Returns null unless the topic is held back. */
+    public @Nullable String heldBackReason() {
+        assert loop.isWithin();
+        return heldBackReason;
+    }
+
     public boolean isHeldBack() {
         assert loop.isWithin();
         return heldBackReason != null;

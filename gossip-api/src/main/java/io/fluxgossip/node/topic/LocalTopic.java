@@ -7,7 +7,9 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.ModeLabel;
 import io.fluxgossip.access.ProgressLog;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
@@ -78,6 +80,8 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     private final Mono<Void> ready;
     private final Mono<Void> leave;
     private final long openedMillis;
+    private final long openedWallMillis;
+    private long fetchedCount;
     private volatile long readyMillis;
 
     private final AtomicBoolean isReadyObserved = new AtomicBoolean();
@@ -131,6 +135,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
         this.leave =
                 Mono.defer(inlet::stopAcceptingCalls).then(lifecycle.leave()).cache();
         this.openedMillis = loop.now();
+        this.openedWallMillis = loop.clockMillis();
         this.mode = spec.config().mode();
         this.modeSubscribers = new Subscribers(loop.delivery());
         this.windowSubscribers = new Subscribers(loop.delivery());
@@ -300,7 +305,29 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     public final void onUpdates(List<Update> updates) {
         assert loop.isWithin();
         agreement.onTopicChanged();
+        if (!readyGate().isOpen()) {
+            countFetched(updates);
+        }
         deliver(updates);
+    }
+
+    private void countFetched(List<Update> updates) {
+        for (Update update : updates) {
+            Entry entry = update.entry();
+            if (entry != null
+                    && (entry.writtenMillis() <= openedWallMillis
+                            || (update.previous() == null && !replica.holdsEvents()))) {
+                fetchedCount++;
+            }
+        }
+    }
+
+    /**
+     * Returns how many entries have arrived before the topic was ready. Later writes count only if their keys are new.
+     */
+    public long fetchedCount() {
+        assert loop.isWithin();
+        return fetchedCount;
     }
 
     /** Passes updates to the subscribers of this kind of topic. */
@@ -341,8 +368,8 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
                     "{}: topic '{}' uses {}, since a switch overrides the {} of its spec; resetMode ends that",
                     loop.id().name(),
                     name(),
-                    newMode,
-                    spec.config().mode());
+                    ModeLabel.of(newMode.toString()),
+                    ModeLabel.of(spec.config().mode().toString()));
         }
         mode = newMode;
         modeSubscribers.notifyChanged();

@@ -44,7 +44,9 @@ final class ModeCommand extends TopicCommand {
         observed.switchMode(
                 topic(), topic -> isReset ? topic.resetMode(Scope.CLUSTER) : topic.switchTo(wanted(), Scope.CLUSTER));
         out.line(
-                Output.row().put("topic", topic()).put("mode", isReset ? RESET : wanted().toString()), "topic", "mode");
+                Output.row().put("topic", topic()).put("mode", isReset ? RESET : out.mode(wanted().toString())),
+                "topic",
+                "mode");
         return 0;
     }
 }

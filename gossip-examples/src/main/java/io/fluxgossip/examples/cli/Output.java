@@ -1,5 +1,6 @@
 package io.fluxgossip.examples.cli;
 
+import io.fluxgossip.access.ModeLabel;
 import io.fluxgossip.model.Bytes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -36,6 +37,11 @@ final class Output {
 
     static ObjectNode row() {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Returns the text of a mode as it is for JSON, and in its short form for people. */
+    String mode(String text) {
+        return isJson ? text : ModeLabel.of(text);
     }
 
     /** Adds bytes, a counter, or the bytes of a set or of siblings. Bytes that are not UTF-8 become Base64. */

@@ -26,7 +26,7 @@ final class TopicsCommand extends ObserverCommand {
                         LinkedHashMap::new,
                         Collectors.toList()));
         out.table(
-                groups.values().stream().map(group -> row(group, observed)).toList(),
+                groups.values().stream().map(group -> row(group, observed, out)).toList(),
                 "name",
                 "kind",
                 "mode",
@@ -37,12 +37,12 @@ final class TopicsCommand extends ObserverCommand {
         return 0;
     }
 
-    private static ObjectNode row(List<TopicInfo> reports, ObservedCluster observed) {
+    private static ObjectNode row(List<TopicInfo> reports, ObservedCluster observed, Output out) {
         TopicInfo largest = Collections.max(reports, Comparator.comparingLong(TopicInfo::keys));
         ObjectNode row = Output.row()
                 .put("name", largest.name())
                 .put("kind", ObservedCluster.nameOf(largest.kind()))
-                .put("mode", largest.mode())
+                .put("mode", out.mode(largest.mode()))
                 .put("members", reports.size())
                 .put("keys", largest.keys())
                 .put("bytes", largest.bytes());

@@ -1,0 +1,42 @@
+package io.fluxgossip.access;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.model.Dissemination;
+import io.fluxgossip.model.Mode;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ModeLabelTest {
+
+    static Stream<Arguments> modes() {
+        return Stream.of(
+                Arguments.of(Mode.sync(), "sync"),
+                Arguments.of(Mode.sync(ofMillis(100)), "sync(100ms)"),
+                Arguments.of(Mode.sync().repairEvery(ofMinutes(10)), "sync(repair every 10m)"),
+                Arguments.of(
+                        Mode.sync(ofSeconds(2)).by(Dissemination.direct()),
+                        "sync(2s, by " + Dissemination.direct() + ")"),
+                Arguments.of(Mode.adaptive(ofMillis(1_500)), "adaptive(1500ms)"),
+                Arguments.of(Mode.async(ofSeconds(1)), "async(1s)"),
+                Arguments.of(Mode.async(ofSeconds(90)), "async(90s)"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void modeHasAShortForm(Mode mode, String label) {
+        assertThat(ModeLabel.of(mode.toString())).isEqualTo(label);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "eager(PT1S)", "async(PT..)", "async(PT99999999999999999S)", "sync(PT1S, window"})
+    void otherTextStaysAsItIs(String text) {
+        assertThat(ModeLabel.of(text)).isEqualTo(text);
+    }
+}
