@@ -91,7 +91,14 @@ final class Console {
     /** Executes a command and returns its reply. Never throws: a failure becomes an error reply. */
     ObjectNode replyTo(String line) {
         try {
-            return execute(NodeRequest.parse(line));
+            NodeRequest request = NodeRequest.parse(line);
+            request.options()
+                    .ignoredBy(request.verb())
+                    .forEach(option -> LOG.warn(
+                            "{} has no effect on this '{}'",
+                            option,
+                            request.verb().word()));
+            return execute(request);
         } catch (BadLineException | GossipException refused) {
             return error(String.valueOf(refused.getMessage()));
         } catch (RuntimeException fault) {

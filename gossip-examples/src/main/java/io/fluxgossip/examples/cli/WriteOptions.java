@@ -7,6 +7,7 @@ import io.fluxgossip.model.Version;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +64,23 @@ record WriteOptions(Map<String, String> given) {
                         + (isPublish ? "; options are --to a,b, --ack all|holders|majority|N, --within 2s" : ""));
             }
         }
+    }
+
+    /** Returns the given options that have no effect on a command, sorted. They are accepted, as they always were. */
+    List<String> ignoredBy(Verb verb) {
+        return given.keySet().stream()
+                .filter(option -> !hasEffect(option, verb))
+                .sorted()
+                .toList();
+    }
+
+    private boolean hasEffect(String option, Verb verb) {
+        return switch (option) {
+            case "--ttl", "--owned", "--if-absent" -> verb == Verb.PUT;
+            case "--if-version" -> verb == Verb.PUT || verb == Verb.REMOVE;
+            case "--within" -> given.containsKey("--ack");
+            default -> true;
+        };
     }
 
     /** The members that receive an event. */

@@ -312,4 +312,19 @@ class ConsoleTest {
         assertThat(console.replyTo("put prices tea 3").path("message").asString())
                 .endsWith("is closed");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "add --ttl 5m --owned hits k 1, '[--owned, --ttl]'",
+        "discard --if-absent tags k x, [--if-absent]",
+        "add --if-version 7 --ack all hits k 1, [--if-version]",
+        "remove --ttl 5m --if-version 7 prices tea, [--ttl]",
+        "put --within 1s --ttl 5m prices tea 2, [--within]",
+        "publish --ack all --within 1s orders tea, []"
+    })
+    void optionsWithoutEffectAreNamed(String line, String ignored) {
+        NodeRequest request = NodeRequest.parse(line);
+
+        assertThat(request.options().ignoredBy(request.verb())).hasToString(ignored);
+    }
 }
