@@ -9,6 +9,7 @@ import io.netty.util.Version;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import reactor.netty.tcp.TcpServer;
 
@@ -19,6 +20,9 @@ import reactor.netty.tcp.TcpServer;
 final class NettyVersions {
 
     private static final String REACTOR_NETTY = "reactor-netty-core";
+
+    private static final Pattern NETTY_VERSION = Pattern.compile("[45]\\.\\d+\\.\\d+\\.(Final|Alpha|Beta|CR|RC).*");
+    private static final Pattern REACTOR_NETTY_VERSION = Pattern.compile("[12]\\.\\d+\\.\\d+.*");
 
     /** The release train of Reactor that runs on Netty 4.1. */
     private static final String REACTOR_FOR_NETTY_41 = "2024.0.18";
@@ -67,6 +71,7 @@ final class NettyVersions {
     static Optional<String> faultOf(Map<String, String> versions) {
         Map<String, String> needed = new TreeMap<>(versions);
         needed.keySet().retainAll(CLASS_BY_ARTIFACT.keySet());
+        needed.entrySet().removeIf(artifact -> !isPlausible(artifact.getKey(), artifact.getValue()));
         String reactor = needed.remove(REACTOR_NETTY);
         if (needed.values().stream().map(NettyVersions::versionLine).distinct().count() > 1) {
             return Optional.of(describeMixedVersions(needed));
@@ -81,12 +86,20 @@ final class NettyVersions {
         return Optional.empty();
     }
 
+    /** In a shaded jar, all classes have the version of the application. */
+    private static boolean isPlausible(String artifact, String version) {
+        return (artifact.equals(REACTOR_NETTY) ? REACTOR_NETTY_VERSION : NETTY_VERSION)
+                .matcher(version)
+                .matches();
+    }
+
     private static String describeMixedVersions(Map<String, String> versions) {
         String artifacts = versions.entrySet().stream()
                 .map(artifact -> artifact.getKey() + " " + artifact.getValue())
                 .collect(Collectors.joining(", "));
         return "incompatible versions of Netty on the class path: " + artifacts
-                + "; the node was not started. Choose the version that your framework needs, or without one import gossip-bom."
+                + "; the node was not started. Choose the version that your framework needs, or without one import"
+                + " gossip-bom."
                 + bomImportAdvice(
                         "io.netty",
                         "netty-bom",

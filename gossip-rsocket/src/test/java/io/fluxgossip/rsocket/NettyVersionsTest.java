@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which combinations of Netty module versions prevent a node from starting. */
 class NettyVersionsTest {
@@ -40,5 +42,19 @@ class NettyVersionsTest {
         assertThat(NettyVersions.faultOf(Map.of("netty-transport", "4.1.135.Final", "reactor-netty-core", "1.3.8")))
                 .hasValueSatisfying(fault -> assertThat(fault)
                         .contains("<artifactId>reactor-bom</artifactId>", "<version>2024.0.18</version>"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4.1.0", "4.1.0.Final", "4.1-SNAPSHOT", "1.3.0", "2026.1"})
+    void versionOfAShadedApplicationIsIgnored(String own) {
+        assertThat(NettyVersions.faultOf(
+                        Map.of("netty-transport", own, "netty-buffer", own, "reactor-netty-core", own)))
+                .isEmpty();
+    }
+
+    @Test
+    void nativeTransportForArmIsOnTheClassPath() {
+        assertThat(ClassLoader.getSystemResource("META-INF/native/libnetty_transport_native_epoll_aarch_64.so"))
+                .isNotNull();
     }
 }
