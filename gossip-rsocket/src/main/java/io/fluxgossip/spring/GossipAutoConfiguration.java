@@ -18,9 +18,9 @@ import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -32,6 +32,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
@@ -41,9 +43,9 @@ import reactor.util.Loggers;
  * Starts a node if the application has {@link TopicSettings} beans, caches, feature flags or discovery, and provides
  * the topics as beans. If the application has a {@link GossipNode} bean, that node is used.
  */
-@AutoConfiguration(after = SslAutoConfiguration.class)
+@AutoConfiguration(after = SslAutoConfiguration.class, before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(NodeIsNeeded.class)
-@Import(MisspeltSettings.class)
+@Import({MisspeltSettings.class, GossipLifecycleAutoConfiguration.class})
 @EnableConfigurationProperties({GossipProperties.class, NodeProperties.class, TopicProperties.class})
 public final class GossipAutoConfiguration {
 
@@ -120,7 +122,7 @@ public final class GossipAutoConfiguration {
                 ObjectProvider<ObservationRegistry> observations,
                 ObjectProvider<GossipCustomizer> customizers,
                 BeanFactory beans) {
-            if (!further.enabled()) {
+            if (!further.enabled() || isTrainingRun()) {
                 return local(settings, meters);
             }
             String application = environment.getProperty("spring.application.name", "");
@@ -172,6 +174,12 @@ public final class GossipAutoConfiguration {
             }
         }
 
+        /** Whether Spring only creates the beans and then halts, as for a class-data archive. */
+        private static boolean isTrainingRun() {
+            return "onRefresh"
+                    .equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
+        }
+
         /** Starts a node without a port, a file or a certificate. */
         private static GossipNode local(GossipProperties settings, ObjectProvider<MeterRegistry> meters) {
             NodeSpec spec = NodeSpec.of("local", Objects.requireNonNullElse(settings.name(), "local"))
@@ -185,19 +193,6 @@ public final class GossipAutoConfiguration {
         private static void report(GossipNode node, String keyMistake) {
             LOG.warn(keyMistake);
             ((SharedTopics) node).setRemark(MissingKeys.PROPERTY, keyMistake);
-        }
-
-        /**
-         * The node leaves when all beans that use it have ended: they can write until then. Static, since it runs
-         * before there are other beans.
-         */
-        @Bean
-        static DestructionAwareBeanPostProcessor gossipLeave() {
-            return (bean, name) -> {
-                if (bean instanceof GossipNode node) {
-                    node.leave().block();
-                }
-            };
         }
     }
 }

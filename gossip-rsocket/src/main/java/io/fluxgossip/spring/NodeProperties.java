@@ -21,6 +21,7 @@ import org.springframework.util.unit.DataSize;
  * @param strict Whether mistakes of a deployment are refused instead of reported: unreadable values, another kind of
  *     topic, a missing cluster key, and an update of a value that another member owns.
  * @param discoveryFollowsReadiness Whether this instance is offered to other members only while it accepts traffic.
+ * @param waitUntilReady Whether runners and traffic wait until the topic beans hold the entries of the other members.
  */
 @ConfigurationProperties("fluxgossip")
 record NodeProperties(
@@ -31,4 +32,5 @@ record NodeProperties(
         @Nullable Duration failAfterRefusing,
         @DefaultValue("true") boolean evictOnCachePut,
         @DefaultValue("false") boolean strict,
-        @DefaultValue("true") boolean discoveryFollowsReadiness) {}
+        @DefaultValue("true") boolean discoveryFollowsReadiness,
+        @DefaultValue("true") boolean waitUntilReady) {}

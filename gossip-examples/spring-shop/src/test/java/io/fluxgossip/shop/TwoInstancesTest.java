@@ -192,4 +192,44 @@ class TwoInstancesTest {
         assertThat(first.put("/flags/sale?everywhere", "true")).isTrue();
         assertThat(second.get("/prices/tea")).isEqualTo("6.00");
     }
+
+    /** The instances have only the default readiness probe, and a client sends requests to each one that it lets in. */
+    @Test
+    @Tag("long")
+    @DisabledOnOs(OS.WINDOWS)
+    void rollingUpdateServesNoIncompleteTopicAndLogsNoWarning() throws IOException {
+        Files.writeString(folder.resolve("production.yaml"), """
+            fluxgossip: {name: "${HOSTNAME}", keys: "${GOSSIP_KEY}"}
+            management.endpoint.health.group.readiness.include: readinessState
+            """);
+        List<ShopProcess> serving = new ArrayList<>(List.of(start(null)));
+        await("the first instance is ready", () -> serving.get(0).readiness() == READY);
+        serving.add(start(serving.get(0)));
+        int flags = 200;
+        for (int i = 0; i < flags; i++) {
+            assertThat(serving.get(0).put("/flags/flag" + i + "?everywhere", "true"))
+                    .isTrue();
+        }
+
+        for (int replaced = 0; replaced < 2; replaced++) {
+            ShopProcess fresh = new ShopProcess(ShopApplication.class, "new-" + replaced, folder, serving.get(1));
+            started.add(fresh);
+            serving.add(fresh);
+            await("the new instance serves", () -> {
+                List<ShopProcess> ready = serving.stream()
+                        .filter(shop -> shop.readiness() == READY)
+                        .toList();
+                assertThat(ready)
+                        .allSatisfy(shop ->
+                                assertThat(shop.view().split(":true", -1)).hasSize(flags + 1));
+                return ready.contains(fresh);
+            });
+            serving.remove(0).terminate();
+        }
+
+        for (ShopProcess shop : started) {
+            assertThat(Files.readAllLines(folder.resolve(shop.name + ".log")))
+                    .noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
+        }
+    }
 }

@@ -26,6 +26,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -59,6 +60,11 @@ public final class GossipDiscoveryAutoConfiguration {
     @Bean
     DiscoveryClient gossipBlockingDiscoveryClient(Services services) {
         return new GossipDiscoveryClient.Blocking(services);
+    }
+
+    @Bean
+    Heartbeats gossipHeartbeats(Services services, ApplicationEventPublisher events) {
+        return new Heartbeats(services, events);
     }
 
     /** Where there is a web server. */
@@ -131,8 +137,8 @@ public final class GossipDiscoveryAutoConfiguration {
             if (checksHealth
                     && !environment.getProperty(
                             "spring.cloud.loadbalancer.health-check.refetch-instances", Boolean.class, false)) {
-                LOG.warn(
-                        "the health checks of the load balancer find new members only with spring.cloud.loadbalancer.health-check.refetch-instances=true");
+                LOG.warn("the health checks of the load balancer find new members only with"
+                        + " spring.cloud.loadbalancer.health-check.refetch-instances=true");
             }
             // Spring Cloud declares its manager as no candidate for autowiring, so it cannot be injected.
             List<Cache> lists = beans.getBeansOfType(LoadBalancerCacheManager.class).values().stream()

@@ -31,7 +31,7 @@ final class StartingTime implements ApplicationListener<AvailabilityChangeEvent<
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-        if (!opening.isDisposed()) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && !opening.isDisposed()) {
             clock.dispose();
             opening.dispose();
             cluster.openTopicsOf("n1");

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -38,6 +39,8 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.event.HeartbeatMonitor;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -343,5 +346,23 @@ public class DiscoveryTest {
         context.getBean(GossipNode.class).fingerprints().block(Applications.LIMIT);
 
         assertThat(context.getBean(Services.class).current()).containsOnlyKeys("orders");
+    }
+
+    @Test
+    void heartbeatFollowsTheFirstAndTheLastInstanceOfAService() {
+        ConfigurableApplicationContext gateway = start("gateway", "gateway-1");
+        HeartbeatMonitor monitor = new HeartbeatMonitor();
+        AtomicReference<List<String>> routes = new AtomicReference<>(List.of());
+        gateway.addApplicationListener(event -> {
+            if (event instanceof HeartbeatEvent heartbeat && monitor.update(heartbeat.getValue())) {
+                routes.set(gateway.getBean(Services.class).current().keySet().stream()
+                        .toList());
+            }
+        });
+
+        ConfigurableApplicationContext orders = start("orders", "orders-1");
+        await("the route", () -> routes.get().contains("orders"));
+        orders.close();
+        await("the end of the route", () -> !routes.get().contains("orders"));
     }
 }

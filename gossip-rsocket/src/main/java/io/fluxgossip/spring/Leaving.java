@@ -1,0 +1,38 @@
+package io.fluxgossip.spring;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.node.SharedTopics;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+
+/**
+ * Lets a node leave before the context closes it, which is when all beans that use it have ended: they can write until
+ * then. A node that the context does not close is left alone.
+ */
+final class Leaving implements DestructionAwareBeanPostProcessor {
+
+    private final ConfigurableListableBeanFactory beans;
+
+    Leaving(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** Only the nodes of this library are SharedTopics, and no mock is. */
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return bean instanceof GossipNode && bean instanceof SharedTopics;
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String name) {
+        if (requiresDestruction(bean) && isClosedByContext(name) && !((SharedTopics) bean).isTimeStanding()) {
+            ((GossipNode) bean).leave().block();
+        }
+    }
+
+    /** Spring closes an AutoCloseable bean unless its definition names another method, or none by an empty name. */
+    private boolean isClosedByContext(String name) {
+        return beans.containsBeanDefinition(name)
+                && !"".equals(beans.getMergedBeanDefinition(name).getDestroyMethodName());
+    }
+}

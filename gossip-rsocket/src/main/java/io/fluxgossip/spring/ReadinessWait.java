@@ -1,0 +1,152 @@
+package io.fluxgossip.spring;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.node.SharedTopics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import reactor.core.Disposable;
+import reactor.util.Logger;
+import reactor.util.Loggers;
+
+/**
+ * Delays the runners of an application, and so its acceptance of traffic, until its topic beans are ready. The start
+ * goes on with a warning if waiting does not help: a topic is held back or lacks room, or no entry has arrived for some
+ * time. {@link StartListener} calls it.
+ */
+final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
+    /** Time without a member, or without a fetched entry, after which the start goes on. */
+    static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final long CHECK_MILLIS = 100;
+    private static final Duration PROGRESS_LINE_INTERVAL = Duration.ofSeconds(2);
+
+    private final ConfigurableApplicationContext context;
+    private final Duration patience;
+    private volatile boolean isClosing;
+
+    ReadinessWait(ConfigurableApplicationContext context, Duration patience) {
+        this.context = context;
+        this.patience = patience;
+    }
+
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            isClosing = true;
+        }
+    }
+
+    /**
+     * Blocks the starting thread. Returns false if the application is being closed, so that its runners must not run.
+     */
+    boolean await() {
+        Set<String> topics = context
+                .getBeansOfType(ReplicatedTopic.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
+                .values()
+                .stream()
+                .map(ReplicatedTopic::name)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        for (GossipNode node : context.getBeansOfType(
+                        GossipNode.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
+                .values()) {
+            if (node instanceof SharedTopics inside && !inside.isTimeStanding()) {
+                new OfNode(node, inside, topics).await();
+            }
+        }
+        return !isClosing;
+    }
+
+    /** The wait for the topics of one node. */
+    private final class OfNode {
+
+        private final GossipNode node;
+        private final SharedTopics inside;
+        private final Set<String> topics;
+        private final CountDownLatch ready = new CountDownLatch(1);
+
+        /** The last answer of the node; null before the first. */
+        private volatile SharedTopics.@Nullable Fetch fetch;
+
+        private long fetchedEntries;
+        private boolean hasMetMember;
+        private long progressNanos = System.nanoTime();
+        private long loggedNanos = System.nanoTime();
+
+        OfNode(GossipNode node, SharedTopics inside, Set<String> topics) {
+            this.node = node;
+            this.inside = inside;
+            this.topics = topics;
+        }
+
+        void await() {
+            Disposable readiness = inside.whenReady(topics).onErrorComplete().subscribe(null, null, ready::countDown);
+            try {
+                while (!ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosing) {
+                    inside.fetchOf(topics).onErrorComplete().subscribe(answer -> fetch = answer);
+                    Optional<String> reason = check();
+                    if (reason.isPresent()) {
+                        LOG.warn(
+                                "{}: the application starts although its topics are not ready, since {}",
+                                node.id().name(),
+                                reason.get());
+                        return;
+                    }
+                }
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            } finally {
+                readiness.dispose();
+            }
+        }
+
+        /** Records and logs the progress, and returns why the wait ends; empty if it goes on. */
+        private Optional<String> check() {
+            SharedTopics.Fetch current =
+                    Objects.requireNonNullElse(fetch, new SharedTopics.Fetch(List.copyOf(topics), 0, List.of()));
+            if (!current.obstacles().isEmpty()) {
+                return Optional.of(String.join("; ", current.obstacles()));
+            }
+            long now = System.nanoTime();
+            boolean hasMembers = !node.currentMembers().isEmpty();
+            if (current.entries() > fetchedEntries || (hasMembers && !hasMetMember)) {
+                fetchedEntries = current.entries();
+                hasMetMember |= hasMembers;
+                progressNanos = now;
+            }
+            if (now - progressNanos >= patience.toNanos()) {
+                return Optional.of(describeStandstill(current, hasMembers));
+            }
+            if (now - loggedNanos >= PROGRESS_LINE_INTERVAL.toNanos()) {
+                loggedNanos = now;
+                LOG.info(
+                        "{}: the start waits for the topics {}: {}",
+                        node.id().name(),
+                        current.waiting(),
+                        hasMembers ? fetchedEntries + " entries so far" : "no other member has been found yet");
+            }
+            return Optional.empty();
+        }
+
+        private String describeStandstill(SharedTopics.Fetch current, boolean hasMembers) {
+            List<String> reasons = node.currentHealth().reasons();
+            return (hasMembers ? "nothing of " + current.waiting() + " has arrived" : "no other member has been found")
+                    + " for " + patience.toSeconds() + " s"
+                    + (reasons.isEmpty() ? "" : " (" + String.join("; ", reasons) + ")");
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.fluxgossip.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberEvent;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.LogLines;
+import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.spring.cloud.DiscoveryTest;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.SpringProperties;
+import reactor.core.publisher.Flux;
+
+/**
+ * An application starts its work with complete topics, refuses traffic while it is held back, and hands its state over.
+ */
+class StartAndEndTest {
+
+    private static final TopicSpec<String, String> TEXTS = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());
+    private static final TopicSpec<String, Integer> NUMBERS =
+            TopicSpec.of("prices", Codec.utf8(), Codec.json(Integer.class));
+    private static final int KEYS = 5_000;
+
+    /** Spring Boot resets the logging at its start, so this is replaced then. */
+    private volatile LogLines log = new LogLines();
+
+    private final GossipNode peer = RSocketGossip.cluster("shop").startNow(Applications.LIMIT);
+    private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
+    private final List<Object> milestones = new CopyOnWriteArrayList<>();
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({
+        SslAutoConfiguration.class,
+        ApplicationAvailabilityAutoConfiguration.class,
+        GossipAutoConfiguration.class,
+        GossipLifecycleAutoConfiguration.class
+    })
+    static class Application {}
+
+    @Configuration(proxyBeanMethods = false)
+    static class Prices {
+        @Bean
+        TopicSpec<String, Integer> prices() {
+            return NUMBERS;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        contexts.forEach(ConfigurableApplicationContext::close);
+        peer.dispose();
+        log.close();
+    }
+
+    private Topic<String, String> fillPeer(String value, int keys) {
+        Topic<String, String> prices = peer.topic(TEXTS);
+        prices.putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, value)))
+                .block(Applications.LIMIT);
+        return prices;
+    }
+
+    /** Records the states of availability, and the number of keys that a runner sees. */
+    private ConfigurableApplicationContext start(String... properties) {
+        return new SpringApplicationBuilder(Prices.class, Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties(
+                        "spring.application.name=shop",
+                        "spring.main.banner-mode=off",
+                        "fluxgossip.seeds=" + peer.address())
+                .properties(properties)
+                .initializers((GenericApplicationContext context) -> {
+                    log.close();
+                    log = LogLines.ofAllLevels();
+                    contexts.add(context);
+                    context.registerBean(
+                            ApplicationRunner.class,
+                            () -> arguments ->
+                                    milestones.add(context.getBean(Topic.class).size()));
+                    context.addApplicationListener(event -> {
+                        if (event instanceof AvailabilityChangeEvent<?> change) {
+                            milestones.add(change.getState());
+                        }
+                    });
+                })
+                .run();
+    }
+
+    private static ReadinessState readinessOf(ApplicationContext context) {
+        return context.getBean(ApplicationAvailability.class).getReadinessState();
+    }
+
+    private void awaitLastMilestone(Object milestone) {
+        DiscoveryTest.await(
+                "" + milestone,
+                () -> !milestones.isEmpty()
+                        && milestones.get(milestones.size() - 1).equals(milestone));
+    }
+
+    @Test
+    void runnersAndTrafficWaitForTheTopics() {
+        fillPeer("1", KEYS);
+
+        start();
+
+        assertThat(milestones).containsExactly(LivenessState.CORRECT, KEYS, ReadinessState.ACCEPTING_TRAFFIC);
+        assertThat(log.warnings()).isEmpty();
+    }
+
+    @Test
+    void waitCanBeTurnedOff() {
+        start("fluxgossip.wait-until-ready=false", "fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2");
+
+        assertThat(milestones).containsExactly(LivenessState.CORRECT, 0, ReadinessState.ACCEPTING_TRAFFIC);
+        assertThat(log.countAtAnyLevel("the start waits")).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void firstOfTwoExpectedMembersStartsWithAWarning() {
+        start("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2");
+
+        assertThat(milestones).endsWith(ReadinessState.ACCEPTING_TRAFFIC);
+        assertThat(log.countAtAnyLevel("the start waits for the topics [prices]"))
+                .isPositive();
+        assertThat(log.warnings())
+                .singleElement()
+                .asString()
+                .contains("no other member has been found for 10 s", "1 of 2 expected members");
+    }
+
+    @Test
+    void lackOfRoomEndsTheWait() {
+        fillPeer("1", 100);
+
+        start("fluxgossip.topics.prices.max-keys=10");
+
+        assertThat(log.count("starts although its topics are not ready", "10 keys (maxKeys)"))
+                .isOne();
+    }
+
+    @Test
+    void closingEndsTheWaitAndNoRunnerRuns() {
+        CompletableFuture<?> starting = CompletableFuture.runAsync(
+                () -> start("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2"),
+                task -> new Thread(task).start());
+        awaitLastMilestone(LivenessState.CORRECT);
+
+        contexts.get(0).close();
+
+        assertThat(starting)
+                .failsWithin(Applications.LIMIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(SpringApplication.AbandonedRunException.class);
+        assertThat(milestones).containsExactly(LivenessState.CORRECT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeThatIsHeldBackRefusesTrafficUntilItIsReleased(boolean doesApplicationRefuse) {
+        Topic<String, String> prices = fillPeer("no number", 20);
+        ConfigurableApplicationContext context = start("fluxgossip.strict=true");
+        assertThat(readinessOf(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+        assertThat(log.count("starts although its topics are not ready", "is held back"))
+                .isOne();
+        awaitLastMilestone(ReadinessState.REFUSING_TRAFFIC);
+        if (doesApplicationRefuse) {
+            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+        }
+
+        prices.keys().forEach(key -> prices.put(key, "1").subscribe());
+        context.getBean(Topic.class).ready().block(Applications.LIMIT);
+
+        ReadinessState expected =
+                doesApplicationRefuse ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC;
+        assertThat(readinessOf(context)).isEqualTo(expected);
+        awaitLastMilestone(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeOfTheApplicationLeaves(boolean hasApplicationLeft) {
+        GossipNode own =
+                RSocketGossip.cluster("shop").seeds(Seeds.fixed(peer.address())).startNow(Applications.LIMIT);
+        Applications.awaitMet(peer, own);
+        CompletableFuture<MemberEvent.Left> left =
+                peer.members().ofType(MemberEvent.Left.class).next().toFuture();
+
+        new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withBean(GossipNode.class, () -> own)
+                .run(context -> {
+                    if (hasApplicationLeft) {
+                        own.leave().block(Applications.LIMIT);
+                    }
+                });
+
+        assertThat(left).succeedsWithin(Applications.LIMIT);
+        assertThat(log.warnings()).isEmpty();
+    }
+
+    @Test
+    void nodeThatTheContextDoesNotCloseIsLeftAlone() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withBean(GossipNode.class, () -> peer, definition -> definition.setDestroyMethodName(""))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(peer.isDisposed()).isFalse();
+    }
+
+    @Test
+    void nodeInVirtualTimeIsClosedWithoutWaitingForIt() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            GossipNode node = cluster.node("n1");
+
+            new ApplicationContextRunner()
+                    .withUserConfiguration(Application.class)
+                    .withBean(GossipNode.class, () -> node)
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            assertThat(node.isDisposed()).isTrue();
+        }
+    }
+
+    /** Spring reads the property once, when the first context starts, so this JVM is not halted. */
+    @Test
+    void trainingRunOpensNoPortAndWritesNoStore(@TempDir Path store) {
+        new ApplicationContextRunner().run(context -> assertThat(context).hasNotFailed());
+        SpringProperties.setProperty("spring.context.exit", "onRefresh");
+        try {
+            Applications.shop()
+                    .withPropertyValues(
+                            "fluxgossip.bind=" + peer.address(),
+                            "fluxgossip.seeds=" + peer.address(),
+                            "fluxgossip.storage=" + store)
+                    .run(context -> assertThat(
+                                    context.getBean(GossipNode.class).address().port())
+                            .isZero());
+        } finally {
+            SpringProperties.setProperty("spring.context.exit", null);
+        }
+
+        assertThat(store).isEmptyDirectory();
+        assertThat(peer.currentMembers()).isEmpty();
+    }
+}
