@@ -40,6 +40,7 @@
     <module>gossip-rsocket</module>
     <module>gossip-rsocket/bom</module>
     <module>gossip-examples</module>
+    <module>gossip-examples/cli</module>
     <module>gossip-examples/spring-shop</module>
     <module>compatibility</module>
     <module>benchmarks</module>
@@ -52,26 +53,23 @@
     <!-- Same sources, same bytes: the time that every jar entry bears. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!--
-      Run time. The first three stand in gossip-rsocket/bom too; .ci/run compares. netty-bom 4.2.19 and 4.2.20 list native
-      jars that are not to be had.
-    -->
-    <netty.version>4.2.18.Final</netty.version>
-    <reactor.version>2025.0.8</reactor.version>
+    <!-- Run time. The first three stand in gossip-rsocket/bom too; .ci/run compares. -->
+    <netty.version>4.2.21.Final</netty.version>
+    <reactor.version>2025.0.9</reactor.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsr305.version>3.0.2</jsr305.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>3.1.7</jackson.version>
-    <jackson2.version>2.21.2</jackson2.version>
+    <jackson.version>3.1.8</jackson.version>
+    <jackson2.version>2.21.9</jackson2.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Optional, and built with the Reactor, Micrometer and Jackson above. -->
-    <spring-boot.version>4.1.2</spring-boot.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
     <spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
-    <spring.version>7.0.10</spring.version>
+    <spring.version>7.0.11</spring.version>
     <openfeature.version>1.22.0</openfeature.version>
     <caffeine.version>3.2.4</caffeine.version>
     <!-- Not 2.5.250, which damages files when it opens them again: github.com/h2database/h2database/issues/4387. -->
@@ -98,7 +96,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <!-- It exists only in Netty 4.2, and also serves the tests on 4.1. -->
-    <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
+    <netty-pkitesting.version>4.2.21.Final</netty-pkitesting.version>
     <!-- 3.7 takes the iteration over a ConcurrentHashMap for a thread that spins. -->
     <lincheck.version>3.4</lincheck.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
@@ -686,7 +684,7 @@
     <profile>
       <id>netty41</id>
       <properties>
-        <netty.version>4.1.135.Final</netty.version>
+        <netty.version>4.1.141.Final</netty.version>
         <reactor.version>2024.0.18</reactor.version>
         <enforcer.skip>true</enforcer.skip>
         <surefire.includes>io/fluxgossip/rsocket/**/*Test.java</surefire.includes>

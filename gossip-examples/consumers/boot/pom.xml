@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.2</version>
+    <version>4.1.3</version>
     <relativePath/>
   </parent>
 
@@ -18,7 +18,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- So that all these projects have the same; an application need not say it. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
   </properties>
 
   <dependencies>
