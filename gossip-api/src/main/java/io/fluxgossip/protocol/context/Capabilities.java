@@ -16,10 +16,17 @@ public record Capabilities(long bits) {
     public static final long USES_RINGS = 1 << 4;
     public static final long REPORTS_TOPICS = 1 << 5;
     public static final long OFFERS = 1 << 6;
+    public static final long RELAYS_IN_ZONE = 1 << 7;
 
     /** The capabilities of this version. */
-    public static final Capabilities OWN = new Capabilities(
-            RELAYS | COMPARES_KEYS | COLLECTS | DELETES_REPLACED_CELLS | USES_RINGS | REPORTS_TOPICS | OFFERS);
+    public static final Capabilities OWN = new Capabilities(RELAYS
+            | COMPARES_KEYS
+            | COLLECTS
+            | DELETES_REPLACED_CELLS
+            | USES_RINGS
+            | REPORTS_TOPICS
+            | OFFERS
+            | RELAYS_IN_ZONE);
 
     /** Whether the member forwards receipt requests to other members. */
     public boolean relays() {
@@ -54,5 +61,10 @@ public record Capabilities(long bits) {
     /** Whether the member fetches offered entries, and answers a query with an offer. */
     public boolean offers() {
         return (bits & OFFERS) != 0;
+    }
+
+    /** Whether the member passes on within its zone what a push asks it to, or else declines with a prune. */
+    public boolean relaysInZone() {
+        return (bits & RELAYS_IN_ZONE) != 0;
     }
 }
