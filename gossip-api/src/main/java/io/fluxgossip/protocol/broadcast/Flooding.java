@@ -4,16 +4,14 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.Peers;
+import io.fluxgossip.protocol.topic.Neighbours;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The strategy that pushes each update to all neighbours in a {@link Topology}, except the one that sent it. */
 final class Flooding extends Strategy {
 
-    private final Topology topology;
-    /** The cached neighbours; null if they must be computed, as after a change of the members. */
-    private @Nullable List<NodeId> neighbours;
+    private final Neighbours neighbours;
 
     Flooding(
             CoreContext context,
@@ -23,7 +21,7 @@ final class Flooding extends Strategy {
             PullRequests pulls,
             Topology topology) {
         super(context, peers, topic, targets, pulls);
-        this.topology = topology;
+        this.neighbours = new Neighbours(context, topic, topology);
     }
 
     @Override
@@ -52,17 +50,7 @@ final class Flooding extends Strategy {
         return neighbours();
     }
 
-    @Override
-    void onMembersChanged() {
-        neighbours = null;
-    }
-
     private List<NodeId> neighbours() {
-        List<NodeId> cached = neighbours;
-        if (cached == null) {
-            cached = computeNeighbours(topology, peers.all());
-            neighbours = cached;
-        }
-        return cached;
+        return neighbours.among(peers.all());
     }
 }

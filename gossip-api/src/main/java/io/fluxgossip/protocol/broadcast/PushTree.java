@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.topic.Neighbours;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.HashMap;
@@ -373,9 +374,10 @@ final class PushTree extends Strategy {
         if (membersOnRings.isEmpty()) {
             // Members without rings count observers as vertices of their random graph.
             Stream<NodeId> observers = degree > 0 ? topic.holders().observers().stream() : Stream.empty();
-            return computeNeighbours(
-                    tree.overlay(),
-                    Stream.concat(peers.all().stream(), observers).sorted().toList());
+            return new Neighbours(context, topic, tree.overlay())
+                    .among(Stream.concat(peers.all().stream(), observers)
+                            .sorted()
+                            .toList());
         }
         // A departure splits the tree. All edges of the former neighbours become eager, which joins the parts again.
         Predicate<NodeId> hasLostNeighbour =

@@ -3,20 +3,14 @@ package io.fluxgossip.protocol.broadcast;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.Topology;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
-import java.util.AbstractList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.RandomAccess;
-import java.util.Set;
 
 /**
  * Selects the peers to which the changes of one topic are pushed in sync mode. There is one subclass for each
@@ -29,9 +23,6 @@ import java.util.Set;
  * acts on those.
  */
 abstract class Strategy {
-
-    /** With more peers than this, a node does not check whether a topology connects all members. */
-    private static final int MAX_PEERS_FOR_REACHABILITY_CHECK = 1_000;
 
     final CoreContext context;
     /** The members that receive this topic: those that may read it and are not known to have closed it. */
@@ -146,56 +137,4 @@ abstract class Strategy {
 
     /** Returns the peers to which this strategy needs permanent connections. */
     abstract List<NodeId> requiredPeers();
-
-    /**
-     * Returns this node's neighbours in a topology, without duplicates and names that are not peers. Also reports if
-     * the topology leaves members unreachable.
-     */
-    final List<NodeId> computeNeighbours(Topology topology, List<NodeId> vertices) {
-        List<String> names = new NameList(vertices);
-        CheckedTopology silent = CheckedTopology.silent(topology);
-        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK && !silent.connectsAll()) {
-            reportUnreached(new Reachability(silent, context.self().name(), names).unreached());
-        }
-        return new CheckedTopology(topology, this::reportFailure)
-                .neighbours(context.self().name(), names).stream()
-                        .distinct()
-                        .map(name -> Collections.binarySearch(names, name))
-                        .filter(index -> index >= 0)
-                        .map(vertices::get)
-                        .toList();
-    }
-
-    /** Reports the unreachable members, with one name as an example, if their number has changed. */
-    private void reportUnreached(Set<String> unreached) {
-        if (topic.setUnreachedCount(unreached.size())) {
-            String example = unreached.isEmpty() ? "" : unreached.iterator().next();
-            context.add(new Effect.Unreached(topic.name(), unreached.size(), example));
-        }
-    }
-
-    /** A view of the names of members, which avoids a copy. */
-    private static final class NameList extends AbstractList<String> implements RandomAccess {
-        private final List<NodeId> members;
-
-        NameList(List<NodeId> members) {
-            this.members = members;
-        }
-
-        @Override
-        public String get(int index) {
-            return members.get(index).name();
-        }
-
-        @Override
-        public int size() {
-            return members.size();
-        }
-    }
-
-    private void reportFailure(Throwable fault) {
-        context.add(new Effect.Refused(
-                context.self(),
-                "the topology of topic '" + topic.name() + "' failed, updates go to all peers: " + fault));
-    }
 }

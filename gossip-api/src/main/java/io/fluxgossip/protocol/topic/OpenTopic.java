@@ -395,7 +395,7 @@ public final class OpenTopic {
     }
 
     /** Sets the number of members that pushes do not reach, and returns whether it has changed. */
-    public boolean setUnreachedCount(int members) {
+    boolean setUnreachedCount(int members) {
         boolean hasChanged = members != unreachedCount;
         unreachedCount = members;
         return hasChanged;

@@ -1,4 +1,4 @@
-package io.fluxgossip.protocol.broadcast;
+package io.fluxgossip.protocol.topic;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /**
  * Finds the members that this node's pushes cannot reach in a topology, even if every node forwards them. It is a
- * breadth-first search over node names. {@link Strategy} uses it to warn of a topology that does not connect all
+ * breadth-first search over node names. {@link Neighbours} uses it to warn of a topology that does not connect all
  * members.
  */
 final class Reachability {

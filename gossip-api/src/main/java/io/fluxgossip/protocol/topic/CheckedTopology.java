@@ -1,4 +1,4 @@
-package io.fluxgossip.protocol.broadcast;
+package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Topology;
 import java.util.List;
