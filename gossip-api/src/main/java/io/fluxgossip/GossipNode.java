@@ -156,7 +156,7 @@ public interface GossipNode extends Disposable, AutoCloseable {
     Health currentHealth();
 
     /**
-     * Replaces all tags that other members see. They receive a {@link MemberEvent.Updated}.
+     * Replaces all tags that other members see, except for the zone. They receive a {@link MemberEvent.Updated}.
      *
      * @param tags at most 1 KiB of UTF-8 in all. Larger ones fail with an {@link IllegalArgumentException}, and change
      *     nothing

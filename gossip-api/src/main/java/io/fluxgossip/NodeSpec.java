@@ -1,6 +1,7 @@
 package io.fluxgossip;
 
 import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
@@ -21,6 +22,7 @@ import io.fluxgossip.transport.Visitor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -54,6 +56,7 @@ public final class NodeSpec {
         private final String cluster;
         private NodeConfig config;
         private Map<String, String> tags = Map.of();
+        private @Nullable String zone;
         private Seeds seeds = Seeds.none();
         private Telemetry telemetry = Telemetry.NONE;
         private Scheduler timers = Schedulers.parallel();
@@ -74,6 +77,7 @@ public final class NodeSpec {
         Settings copy() {
             Settings copy = new Settings(cluster, config);
             copy.tags = tags;
+            copy.zone = zone;
             copy.seeds = seeds;
             copy.telemetry = telemetry;
             copy.timers = timers;
@@ -199,10 +203,37 @@ public final class NodeSpec {
         return with(next -> next.isStrict = true);
     }
 
-    /** Sets the tags that other members see, at most 1 KiB of UTF-8 in all; none by default. */
+    /** Sets the tags that other members see, at most 1 KiB of UTF-8 in all, with the {@link #zone}; none by default. */
     public NodeSpec tags(Map<String, String> tags) {
-        MemberState.of(settings.config.self(), "", tags);
-        return with(next -> next.tags = Map.copyOf(tags));
+        return with(next -> next.tags = Map.copyOf(tags)).withTagsChecked();
+    }
+
+    /**
+     * Names the zone of this node: an availability zone, a site, or any other group of nodes between which traffic is
+     * cheap. None by default. Other members see it as {@link Member#zone}.
+     *
+     * <p>With {@link Dissemination#auto}, a writer then pushes to the holders of a topic in its own zone, and to one
+     * holder in each other zone, which passes the write on. This applies while every holder has a zone, and no zone has
+     * more than 32 holders. Otherwise pushes travel as without zones, and after a minute the log says why.
+     *
+     * @param zone not blank. Names are compared exactly
+     * @since 0.1.0
+     */
+    public NodeSpec zone(String zone) {
+        if (zone.isBlank()) {
+            throw new IllegalArgumentException("a zone must have a name, was '" + zone + "' (NodeSpec.zone)");
+        }
+        return with(next -> next.zone = zone).withTagsChecked();
+    }
+
+    /** Fails if the tags and the zone together are too large for the state of a member. */
+    private NodeSpec withTagsChecked() {
+        Map<String, String> all = new HashMap<>(settings.tags);
+        if (settings.zone != null) {
+            all.put(MemberState.ZONE_TAG, settings.zone);
+        }
+        MemberState.of(settings.config.self(), "", all);
+        return this;
     }
 
     /** Sets how this node detects failed members; {@link Detection#probing()} by default. */
@@ -343,7 +374,8 @@ public final class NodeSpec {
         return new NodeSettings(
                 settings.cluster,
                 settings.config.withSelf(id),
-                NodeSettings.marked(settings.tags, settings.isObserver),
+                settings.tags,
+                marks(),
                 settings.seeds,
                 settings.telemetry,
                 settings.timers,
@@ -354,6 +386,17 @@ public final class NodeSpec {
                 budget(),
                 Optional.ofNullable(settings.failAfterRefusing),
                 settings.isStrict);
+    }
+
+    private Map<String, String> marks() {
+        Map<String, String> marks = new HashMap<>();
+        if (settings.isObserver) {
+            marks.put(MemberState.OBSERVER_TAG, "");
+        }
+        if (settings.zone != null) {
+            marks.put(MemberState.ZONE_TAG, settings.zone);
+        }
+        return Map.copyOf(marks);
     }
 
     /** Returns the heap budget of the node. A simulation has none by default, so that it runs alike on all machines. */

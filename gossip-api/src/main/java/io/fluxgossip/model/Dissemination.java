@@ -158,7 +158,9 @@ public sealed interface Dissemination {
 
     /**
      * {@link #direct()} among up to {@value Auto#SMALL} nodes, {@link #tree()} among more, and where nodes keep too few
-     * connections to reach all others.
+     * connections to reach all others. If the topic has a topology, updates are flooded along that instead. Otherwise,
+     * if all nodes have a zone, they are pushed directly within the writer's zone, and through one member into each
+     * other.
      */
     static Dissemination auto() {
         return new Auto();

@@ -258,8 +258,8 @@ public final class Engine implements Transport.Host {
     private MemberState initialMemberState(Address own) {
         String address = advertisedAddress(own);
         MemberState state = settings.beginsClusterAtOnce()
-                ? MemberState.of(id(), address, settings.tags())
-                : MemberState.joining(id(), address, settings.tags());
+                ? MemberState.of(id(), address, settings.marked(settings.tags()))
+                : MemberState.joining(id(), address, settings.marked(settings.tags()));
         return state.announcing(Capabilities.OWN.bits());
     }
 
@@ -392,7 +392,7 @@ public final class Engine implements Transport.Host {
 
     Mono<Boolean> setTags(Map<String, String> tags) {
         return loop.call(() -> {
-            loop.perform(core.setTags(loop.now(), NodeSettings.marked(tags, settings.isObserver())));
+            loop.perform(core.setTags(loop.now(), settings.marked(tags)));
             return true;
         });
     }

@@ -81,6 +81,15 @@ final class ReportDispatcher implements Effect.Listener {
     }
 
     @Override
+    public void zonesUnused(Effect.ZonesUnused unused) {
+        LOG.warn(
+                "{} does not use zones for topic '{}', so its writes may cross between them many times: {}",
+                self,
+                unused.topic(),
+                unused.reason());
+    }
+
+    @Override
     public void progress(Effect.Progress progress) {
         waits.onProgress(progress);
     }

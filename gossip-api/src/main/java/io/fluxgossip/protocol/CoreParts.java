@@ -111,7 +111,16 @@ final class CoreParts {
         // Pushes and exchanges
         pushTargets = new PushTargets(context, links, outbox);
         pushScheduler = new PushScheduler(
-                context, topics, links, nodes, selection, outbox, pushTargets, syncs, confirmations.writes());
+                context,
+                topics,
+                links,
+                nodes,
+                membership.roster(),
+                selection,
+                outbox,
+                pushTargets,
+                syncs,
+                confirmations.writes());
         holderReports = new HolderReports(peers, nodes, topics, links, denials, pushScheduler, confirmations);
         rounds = new Rounds(context, topics, selection, syncs, pushTargets, holderReports);
         RunApplier runs = new RunApplier(context, clock, membership, pushScheduler, syncs);

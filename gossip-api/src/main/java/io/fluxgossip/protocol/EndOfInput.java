@@ -61,7 +61,7 @@ final class EndOfInput {
                 parts.syncs.forgetDeparted();
                 List<List<NodeId>> needs = new ArrayList<>(parts.pushScheduler.requiredPeers());
                 needs.add(parts.selection.neighbours());
-                parts.links.keep(parts.selection.nearestNeighbours(), needs);
+                parts.links.keep(parts.selection.nearestNeighbours(), needs, parts.pushScheduler.requiredPeersInZone());
             }
             case CONNECTIONS -> {
                 parts.links.settle();

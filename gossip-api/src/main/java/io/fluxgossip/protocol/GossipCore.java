@@ -310,6 +310,9 @@ public final class GossipCore {
                 topics.all().forEach(parts.pushScheduler::selectStrategy);
             }
             parts.membership.join(self);
+            if (!self.zone().isEmpty() && !self.isObserver()) {
+                parts.pushScheduler.scheduleZoneCheck();
+            }
         });
     }
 
@@ -537,6 +540,7 @@ public final class GossipCore {
             case IDLE_CHECK -> parts.links.closeIdle(!parts.selection.isLarge());
             case RETRY -> ifConnected(Objects.requireNonNull(timer.peer()), sync -> sync.onRetryTimer(timer.number()));
             case CONFIRMATIONS -> parts.confirmations.onTimer(timer.number());
+            case ZONE_CHECK -> parts.pushScheduler.checkZones();
         }
         return end.finish();
     }

@@ -69,6 +69,15 @@ public final class RSocketGossip {
         return node(spec -> spec.storage(storage));
     }
 
+    /**
+     * Names the zone of this node, so that a write crosses into each other zone once; see {@link NodeSpec#zone}.
+     *
+     * @since 0.1.0
+     */
+    public RSocketGossip zone(String zone) {
+        return node(spec -> spec.zone(zone));
+    }
+
     /** Sets the tags that other members see, at most 1 KiB of UTF-8 in all; none by default. */
     public RSocketGossip tags(Map<String, String> tags) {
         return node(spec -> spec.tags(tags));

@@ -51,6 +51,7 @@ record ConfiguredNode(RSocketGossip node) {
                 .node("heap-budget", further.heapBudget(), (spec, size) -> spec.heapBudget(size.toBytes()))
                 .node("fail-after-refusing", further.failAfterRefusing(), NodeSpec::failAfterRefusing)
                 .node("tags", settings.tags(), NodeSpec::tags)
+                .node("zone", further.zone(), NodeSpec::zone)
                 .node("storage", settings.storage(), (spec, in) -> spec.storage(storage(in, settings.name())))
                 .socket("bind", settings.bind(), (spec, at) -> spec.withBind(Address.parse(at)))
                 .socket("advertise", settings.advertise(), (spec, at) -> spec.withAdvertised(Address.parse(at)));
@@ -60,7 +61,8 @@ record ConfiguredNode(RSocketGossip node) {
     private static Storage storage(String directory, @Nullable String name) {
         if (name == null) {
             throw new IllegalArgumentException(
-                    "the storage file has the name of the node: set fluxgossip.name, and use the same name at each start");
+                    "the storage file has the name of the node: set fluxgossip.name, and use the same name at each"
+                            + " start");
         }
         return MvStorage.in(Path.of(directory));
     }

@@ -63,8 +63,12 @@ final class GossipEndpoint {
             Map<String, TopicState> topics,
             Map<String, Integer> running) {}
 
-    /** Another member. */
-    record Peer(String name, String address, String state, Map<String, String> tags) {}
+    /**
+     * Another member.
+     *
+     * @param zone null if it has none
+     */
+    record Peer(String name, String address, @Nullable String zone, String state, Map<String, String> tags) {}
 
     /**
      * One topic.
@@ -92,8 +96,12 @@ final class GossipEndpoint {
     Mono<Overview> overview() {
         Health health = node.currentHealth();
         List<Peer> members = node.currentMembers().stream()
-                .map(member ->
-                        new Peer(member.name(), member.address(), member.state().toString(), member.tags()))
+                .map(member -> new Peer(
+                        member.name(),
+                        member.address(),
+                        member.zone().orElse(null),
+                        member.state().toString(),
+                        member.tags()))
                 .toList();
         return Flux.fromIterable(topics)
                 .flatMap(topic -> state(topic).map(state -> Map.entry(topic.name(), state)))

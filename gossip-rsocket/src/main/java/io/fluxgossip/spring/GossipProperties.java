@@ -64,7 +64,7 @@ public record GossipProperties(
     }
 
     /** Spring takes a placeholder that it does not know as a text. */
-    private static void failUnresolved(String text) {
+    static void failUnresolved(String text) {
         throw new IllegalArgumentException(
                 "unresolved placeholder in '" + text + "'; define the property or export the environment variable");
     }

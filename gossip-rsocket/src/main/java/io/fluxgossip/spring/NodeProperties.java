@@ -22,6 +22,7 @@ import org.springframework.util.unit.DataSize;
  *     topic, a missing cluster key, and an update of a value that another member owns.
  * @param discoveryFollowsReadiness Whether this instance is offered to other members only while it accepts traffic.
  * @param waitUntilReady Whether runners and traffic wait until the topic beans hold the entries of the other members.
+ * @param zone Availability zone or site of this node. If all nodes have one, a write crosses into each other zone once.
  */
 @ConfigurationProperties("fluxgossip")
 record NodeProperties(
@@ -33,4 +34,14 @@ record NodeProperties(
         @DefaultValue("true") boolean evictOnCachePut,
         @DefaultValue("false") boolean strict,
         @DefaultValue("true") boolean discoveryFollowsReadiness,
-        @DefaultValue("true") boolean waitUntilReady) {}
+        @DefaultValue("true") boolean waitUntilReady,
+        @Nullable String zone) {
+
+    /** Kubernetes gives an empty text for a label that a pod lacks. */
+    NodeProperties {
+        zone = zone == null || zone.isBlank() ? null : zone;
+        if (zone != null && zone.contains("${")) {
+            GossipProperties.failUnresolved(zone);
+        }
+    }
+}

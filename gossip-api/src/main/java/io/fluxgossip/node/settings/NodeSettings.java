@@ -17,7 +17,8 @@ import reactor.core.scheduler.Scheduler;
  *
  * @param cluster the name of the cluster
  * @param config settings of the core, with the id of this run of the node
- * @param tags the initial tags that the node announces to its members
+ * @param tags the initial tags of the application
+ * @param marks the tags that the node adds to those of the application: its zone, and the mark of an observer
  * @param timers provides the clocks, and runs delayed tasks
  * @param delivery runs the subscribers of the application
  * @param random the source of all random choices; a seeded one makes a run repeatable
@@ -32,6 +33,7 @@ public record NodeSettings(
         String cluster,
         NodeConfig config,
         Map<String, String> tags,
+        Map<String, String> marks,
         Seeds seeds,
         Telemetry telemetry,
         Scheduler timers,
@@ -52,13 +54,14 @@ public record NodeSettings(
     }
 
     public boolean isObserver() {
-        return tags.containsKey(MemberState.OBSERVER_TAG);
+        return marks.containsKey(MemberState.OBSERVER_TAG);
     }
 
-    /** Returns the tags of the application, with the mark of an observer exactly if the node is one. */
-    public static Map<String, String> marked(Map<String, String> tags, boolean isObserver) {
-        Map<String, String> marked = new HashMap<>(tags);
-        marked.compute(MemberState.OBSERVER_TAG, (name, value) -> isObserver ? "" : null);
+    /** Returns the tags that the node announces for these tags of the application. They never make it an observer. */
+    public Map<String, String> marked(Map<String, String> ofApplication) {
+        Map<String, String> marked = new HashMap<>(ofApplication);
+        marked.remove(MemberState.OBSERVER_TAG);
+        marked.putAll(marks);
         return Map.copyOf(marked);
     }
 

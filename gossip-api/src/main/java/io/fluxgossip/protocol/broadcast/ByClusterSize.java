@@ -1,7 +1,6 @@
 package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.model.Dissemination.Auto;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.PeerLink;
@@ -11,22 +10,24 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The strategy of {@code Dissemination.auto()}: delegates to {@link DirectMail} in small clusters, and to
- * {@link PushTree} in larger ones. Pending pushes belong to the connections, so none is lost when the choice
- * changes.
+ * {@link PushTree} in larger ones, unless {@link ByZone} can be used. Pending pushes belong to the connections, so none
+ * is lost when the choice changes.
  *
  * <p>Members may choose differently, because of their settings or their version. A message with
  * a hop count above 0 was sent along the tree. It is therefore handled by the tree, even on a node that pushes
- * its own writes directly.
+ * its own writes directly. Likewise a push for a relay is relayed, even by a node that does not use zones itself.
  */
 final class ByClusterSize extends Strategy {
 
     private final Strategy direct;
     private final Strategy tree;
+    private final ByZone byZone;
 
-    /** Whether an update has arrived along the tree since the members last changed. */
+    /** Whether an update has arrived along the tree since the members last changed, and none by zone after it. */
     private boolean othersUseTree;
 
     ByClusterSize(
@@ -36,19 +37,29 @@ final class ByClusterSize extends Strategy {
             PushTargets targets,
             PullRequests pulls,
             Strategy direct,
-            Strategy tree) {
+            Strategy tree,
+            ByZone byZone) {
         super(context, peers, topic, targets, pulls);
         this.direct = direct;
         this.tree = tree;
+        this.byZone = byZone;
     }
 
-    /**
-     * Returns the strategy for this node's own writes. Direct pushes need a connection to every peer. Either end may
-     * keep that connection, so a node can reach twice as many peers as its own limit of connections.
-     */
+    /** Returns the strategy for this node's own writes. */
     private Strategy ownStrategy() {
-        int maxDirectPeers = Math.min(Auto.SMALL - 1, 2 * context.config().maxLinks());
-        return peers.size() <= maxDirectPeers ? direct : tree;
+        return usesZones() ? byZone : withoutZones();
+    }
+
+    private boolean usesZones() {
+        return byZone.zones().areInUse();
+    }
+
+    private Strategy withoutZones() {
+        return isSmall() ? direct : tree;
+    }
+
+    private boolean isSmall() {
+        return peers.size() <= DirectMail.maxPeers(context.config().maxLinks());
     }
 
     /** Returns the strategy for the writes of other nodes. */
@@ -58,14 +69,19 @@ final class ByClusterSize extends Strategy {
 
     @Override
     void onLocalWrite(long oldWatermark, int changes) {
+        if (!usesZones()) {
+            byZone.onWriteWithoutZones(oldWatermark);
+        }
         ownStrategy().onLocalWrite(oldWatermark, changes);
     }
 
     @Override
     void onSegmentReceived(NodeId origin, long oldWatermark, int changes, RunSource source) {
         boolean isViaTree = source.hops() > 0;
-        othersUseTree |= isViaTree;
-        (isViaTree ? tree : ownStrategy()).onSegmentReceived(origin, oldWatermark, changes, source);
+        boolean isForRelay = source.way() == RunSource.Way.PUSHED_TO_RELAY;
+        othersUseTree = isViaTree || (othersUseTree && !isForRelay && !usesZones());
+        Strategy receiving = isViaTree ? tree : ownStrategy();
+        (isForRelay ? byZone : receiving).onSegmentReceived(origin, oldWatermark, changes, source);
     }
 
     @Override
@@ -92,6 +108,7 @@ final class ByClusterSize extends Strategy {
     @Override
     void onPrune(NodeId from) {
         tree.onPrune(from);
+        byZone.onPrune(from);
     }
 
     @Override
@@ -129,9 +146,30 @@ final class ByClusterSize extends Strategy {
         return forwardingStrategy().announcesRemoteWrites();
     }
 
+    /** A small cluster is connected completely also with zones, so that any member can be a relay. */
     @Override
     List<NodeId> requiredPeers() {
-        return ownStrategy().requiredPeers();
+        return usesZones() && !isSmall() ? List.of() : withoutZones().requiredPeers();
+    }
+
+    @Override
+    List<NodeId> requiredPeersInZone() {
+        return usesZones() && !isSmall() ? byZone.requiredPeers() : List.of();
+    }
+
+    @Override
+    boolean isRelay(NodeId peer) {
+        return byZone.isRelay(peer);
+    }
+
+    @Override
+    boolean canRelay() {
+        return true;
+    }
+
+    @Override
+    Optional<String> obstacleToZones() {
+        return Optional.ofNullable(byZone.zones().obstacle());
     }
 
     @Override
@@ -139,5 +177,6 @@ final class ByClusterSize extends Strategy {
         othersUseTree = false;
         direct.onMembersChanged();
         tree.onMembersChanged();
+        byZone.onMembersChanged();
     }
 }

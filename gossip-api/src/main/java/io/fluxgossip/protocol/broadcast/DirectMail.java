@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.broadcast;
 
+import io.fluxgossip.model.Dissemination.Auto;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.Peers;
@@ -15,6 +16,14 @@ final class DirectMail extends Strategy {
 
     DirectMail(CoreContext context, Peers peers, OpenTopic topic, PushTargets targets, PullRequests pulls) {
         super(context, peers, topic, targets, pulls);
+    }
+
+    /**
+     * Returns the largest number of peers to which a node pushes directly. That needs a connection to each of them.
+     * Either end may keep it, so a node can reach twice as many peers as its own limit of connections.
+     */
+    static int maxPeers(int maxLinks) {
+        return (int) Math.min(Auto.SMALL - 1, 2L * maxLinks);
     }
 
     @Override

@@ -93,7 +93,7 @@ final class OutgoingNotices {
         }
         Message.Notice next = queue.isAnnouncementNext() ? nextAnnouncement(queue) : null;
         if (next == null) {
-            next = nextPush(queue, link.largestEntry());
+            next = markedIfRelay(nextPush(queue, link.largestEntry()), link.peer());
         }
         queue.onSelected(next instanceof Message.Push);
         return next == null ? nextAnnouncement(queue) : next;
@@ -125,6 +125,13 @@ final class OutgoingNotices {
             }
         }
         return null;
+    }
+
+    /** Adds the request to pass a push on within the peer's zone, if the peer is a relay of its topic. */
+    private Message.@Nullable Push markedIfRelay(Message.@Nullable Push push, NodeId peer) {
+        return push != null && strategies.apply(topics.get(push.topic())).isRelay(peer)
+                ? new Message.Push(push.topic(), push.delta(), push.hops(), /* isForRelay= */ true)
+                : push;
     }
 
     /** Returns the cached push if it was built from the same inputs; null otherwise. */

@@ -14,6 +14,7 @@ import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.PeerSelection;
+import io.fluxgossip.protocol.membership.Roster;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Message.Announce.Purpose;
@@ -55,12 +56,15 @@ public final class PushScheduler {
     private final Topics topics;
     private final ConnectionPool links;
     private final KnownNodes nodes;
+    private final Roster roster;
     private final PeerSelection selection;
     private final Outbox outbox;
     private final PushTargets targets;
     private final PullRequests pulls;
     private final Map<String, Strategy> strategies = new HashMap<>();
     private final RequiredPeers requiredPeers = new RequiredPeers();
+    private final RequiredPeers requiredInZone = new RequiredPeers();
+    private final UnusedZones unusedZones;
     private final OutgoingNotices notices;
     private final TrailingAnnouncements trailing;
 
@@ -71,6 +75,7 @@ public final class PushScheduler {
             Topics topics,
             ConnectionPool links,
             KnownNodes nodes,
+            Roster roster,
             PeerSelection selection,
             Outbox outbox,
             PushTargets targets,
@@ -80,6 +85,8 @@ public final class PushScheduler {
         this.topics = topics;
         this.links = links;
         this.nodes = nodes;
+        this.roster = roster;
+        this.unusedZones = new UnusedZones(context);
         this.selection = selection;
         this.outbox = outbox;
         this.targets = targets;
@@ -98,13 +105,21 @@ public final class PushScheduler {
     public void selectStrategy(OpenTopic topic) {
         topic.pushDelay().resetMinWait();
         Strategy ofMembers = topic.dissemination()
-                .read(new Strategies(context, topic.recipients(), links, nodes, topic, targets, pulls));
+                .read(new Strategies(context, topic.recipients(), links, nodes, roster, topic, targets, pulls));
         strategies.put(topic.name(), context.isObserver() ? new ObserverMail(ofMembers) : ofMembers);
     }
 
     /** Returns the distinct lists of peers to which topics need connections, without the built-in topic. */
     public List<List<NodeId>> requiredPeers() {
         return requiredPeers.refresh(topic -> topic.isBuiltIn() ? List.of() : requiredPeersOf(topic));
+    }
+
+    /** Returns the distinct lists of members of this node's zone to which topics need connections besides. */
+    public List<List<NodeId>> requiredPeersInZone() {
+        return requiredInZone.refresh(
+                topic -> topic.isBuiltIn() || !topic.mode().pushes()
+                        ? List.of()
+                        : strategyOf(topic).requiredPeersInZone());
     }
 
     private List<NodeId> requiredPeersOf(OpenTopic topic) {
@@ -144,6 +159,7 @@ public final class PushScheduler {
     /** Has the connections that a topic needs computed again, after its mode or its recipients have changed. */
     public void invalidateRequiredPeers(OpenTopic topic) {
         requiredPeers.invalidate(topic);
+        requiredInZone.invalidate(topic);
         links.needsChanged();
     }
 
@@ -222,8 +238,35 @@ public final class PushScheduler {
     public void onTopicClosed(OpenTopic topic) {
         strategies.remove(topic.name());
         requiredPeers.forget(topic);
+        requiredInZone.forget(topic);
         trailing.forget(topic);
         targets.onTopicClosed(topic);
+    }
+
+    // Zones
+
+    /**
+     * Handles a push that this node was asked to pass on within its zone, after it was applied. Declines with a prune
+     * if that has not happened.
+     *
+     * @param isStuck whether this node lacks some of the writes, and will not hold them soon
+     */
+    public void onRelayRequest(NodeId writer, OpenTopic topic, boolean isStuck) {
+        if (isStuck || !topic.mode().pushes() || !strategyOf(topic).canRelay()) {
+            targets.prune(writer, topic);
+        }
+    }
+
+    public void scheduleZoneCheck() {
+        unusedZones.scheduleCheck();
+    }
+
+    public void checkZones() {
+        unusedZones.onCheck(topics.all().stream()
+                .filter(topic -> !topic.isBuiltIn() && topic.mode().pushes())
+                .flatMap(topic -> strategyOf(topic).obstacleToZones().stream()
+                        .map(reason -> new Effect.ZonesUnused(topic.name(), reason)))
+                .findFirst());
     }
 
     // Changes to push

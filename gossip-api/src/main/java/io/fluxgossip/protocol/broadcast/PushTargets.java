@@ -48,10 +48,19 @@ public final class PushTargets {
      * @param changes the number of new writes, for the count of writes that were superseded before their push
      */
     void schedulePush(NodeId peer, OpenTopic topic, NodeId origin, long cursor, int changes) {
+        schedule(peer, topic, origin, cursor, changes, topic.windowMillis(origin.equals(topic.writer())));
+    }
+
+    /** Works as {@link #schedulePush}, but without a window, since the writer has waited for that. */
+    void relay(NodeId peer, OpenTopic topic, NodeId origin, long cursor, int changes) {
+        schedule(peer, topic, origin, cursor, changes, 0);
+    }
+
+    private void schedule(NodeId peer, OpenTopic topic, NodeId origin, long cursor, int changes, long windowMillis) {
         PeerLink link = links.to(peer);
         if (cursor < topic.replica().watermark(origin)) {
             link.pushes().extend(topic.name(), origin, cursor, changes);
-            releaseAfterWindow(link, topic, topic.windowMillis(origin.equals(topic.writer())));
+            releaseAfterWindow(link, topic, windowMillis);
         }
     }
 

@@ -106,7 +106,7 @@ final class PushTree extends Strategy {
     @Override
     void onLocalWrite(long oldWatermark, int changes) {
         tryToShapeTree(topic.writer());
-        pushOrAnnounce(topic.writer(), oldWatermark, changes, new RunSource(null, 0, 0, /* isCatchUp= */ false));
+        pushOrAnnounce(topic.writer(), oldWatermark, changes, RunSource.LOCAL);
     }
 
     @Override

@@ -10,10 +10,30 @@ import org.jspecify.annotations.Nullable;
  * @param peer the sender; null if this node wrote the segment, or if the connection has closed
  * @param peerWatermark the timestamp up to which the sender holds that history without a gap; 0 if unknown
  * @param hops the number of connections over which the newest entry has travelled; 0 if unknown
- * @param isCatchUp whether this node has fetched the segment because it was new or far behind. Its neighbours probably
- *     hold the entries, so those are offered instead of pushed
  */
-public record RunSource(@Nullable NodeId peer, long peerWatermark, int hops, boolean isCatchUp) {
+public record RunSource(@Nullable NodeId peer, long peerWatermark, int hops, Way way) {
+
+    /** The source of a write of this node. */
+    static final RunSource LOCAL = new RunSource(null, 0, 0, Way.WRITTEN);
+
+    /** How a segment has reached this node. */
+    public enum Way {
+        WRITTEN,
+        PUSHED,
+        /** It was pushed with the request to pass it on within this node's zone. */
+        PUSHED_TO_RELAY,
+        /** This node has requested it, because it was recently lost, or the mode has no pushes. */
+        FETCHED,
+        /**
+         * This node has requested it because it was new or far behind. Its neighbours probably hold the entries, so
+         * those are offered instead of pushed.
+         */
+        CAUGHT_UP
+    }
+
+    boolean isCatchUp() {
+        return way == Way.CAUGHT_UP;
+    }
 
     /**
      * Returns the timestamp after which the history is to be pushed to a receiver: this node's watermark before the

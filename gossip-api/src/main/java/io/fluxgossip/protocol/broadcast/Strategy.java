@@ -11,6 +11,7 @@ import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects the peers to which the changes of one topic are pushed in sync mode. There is one subclass for each
@@ -20,7 +21,7 @@ import java.util.List;
  *
  * <p>An <i>announcement</i> carries watermarks without entries, so that a peer can request what it lacks. A
  * <i>prune</i> asks a peer to stop pushing the topic, and a <i>graft</i> asks it to resume; only {@link PushTree}
- * acts on those.
+ * and {@link ByZone} act on those.
  */
 abstract class Strategy {
 
@@ -137,4 +138,24 @@ abstract class Strategy {
 
     /** Returns the peers to which this strategy needs permanent connections. */
     abstract List<NodeId> requiredPeers();
+
+    /** Returns the members of this node's zone to which it needs permanent connections besides. */
+    List<NodeId> requiredPeersInZone() {
+        return List.of();
+    }
+
+    /** Returns whether pushes ask a peer to pass them on within its zone; see {@link ByZone}. */
+    boolean isRelay(NodeId peer) {
+        return false;
+    }
+
+    /** Returns whether this strategy passes on the pushes that ask for it. */
+    boolean canRelay() {
+        return false;
+    }
+
+    /** Returns why writes do not travel by zone, if this strategy would otherwise let them. */
+    Optional<String> obstacleToZones() {
+        return Optional.empty();
+    }
 }

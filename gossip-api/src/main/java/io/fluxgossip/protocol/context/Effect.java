@@ -64,6 +64,8 @@ public sealed interface Effect {
 
         void unreached(Unreached unreached);
 
+        default void zonesUnused(ZonesUnused unused) {}
+
         void refused(Refused refused);
 
         void progress(Progress progress);
@@ -208,6 +210,14 @@ public sealed interface Effect {
         @Override
         public void passTo(Listener listener) {
             listener.unreached(this);
+        }
+    }
+
+    /** This node has a zone, but the writes to a topic have not travelled by zone for a minute. */
+    record ZonesUnused(String topic, String reason) implements Report {
+        @Override
+        public void passTo(Listener listener) {
+            listener.zonesUnused(this);
         }
     }
 

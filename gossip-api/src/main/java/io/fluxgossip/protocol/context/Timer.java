@@ -59,7 +59,9 @@ public record Timer(Kind kind, String topic, @Nullable NodeId peer, long number)
         /** Repeats requests to a peer over the connection with this number. */
         RETRY,
         /** Runs the retries and time limits of confirmations. The number is the time for which it was set. */
-        CONFIRMATIONS
+        CONFIRMATIONS,
+        /** Checks whether the zones are in use. */
+        ZONE_CHECK
     }
 
     public static Timer of(Kind kind) {

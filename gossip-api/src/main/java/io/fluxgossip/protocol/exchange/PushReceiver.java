@@ -68,7 +68,21 @@ public final class PushReceiver {
         if (sync != null) {
             pushScheduler.onDuplicates(sync.link(), topic, duplicates, hasHopCount);
             repairs.checkPending(sync, topic);
+            if (push.isForRelay()) {
+                pushScheduler.onRelayRequest(peer, topic, isStuck(topic, push, sync));
+            }
         }
+    }
+
+    /**
+     * Returns whether a push has left this node behind its sender for more than the repair of a gap: the node has
+     * refused writes, or is fetching the topic from another member.
+     */
+    private boolean isStuck(OpenTopic topic, Message.Push push, PeerSync sync) {
+        return push.delta().runs().stream().anyMatch(run -> topic.replica().watermark(run.origin()) < run.upTo())
+                && (topic.replica().hasRefusedWrites()
+                        || !topic.mayWrite(sync.peer())
+                        || !sources.isAvailableTo(topic.name(), sync));
     }
 
     void onAnnounce(NodeId peer, @Nullable PeerSync sync, Message.Announce announce) {

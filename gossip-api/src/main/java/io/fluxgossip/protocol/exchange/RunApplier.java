@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.broadcast.RunSource;
+import io.fluxgossip.protocol.broadcast.RunSource.Way;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
@@ -49,6 +50,8 @@ public final class RunApplier {
     enum Coverage {
         /** The sender has pushed it, and holds the whole history up to its end. */
         PUSHED,
+        /** As {@link #PUSHED}, and this node is to pass it on within its zone. */
+        PUSHED_TO_RELAY,
         /** This node has requested it, and the sender holds the whole history up to its end. */
         FETCHED,
         /** The segment is a single find, or lies behind a gap of the sender. */
@@ -84,7 +87,8 @@ public final class RunApplier {
      * @param isConnected whether the connection to the peer is still open
      */
     List<Run> applyPush(OpenTopic topic, Message.Push push, NodeId peer, boolean isConnected) {
-        return apply(topic, push.delta(), Coverage.PUSHED, push.hops(), peer, isConnected);
+        Coverage coverage = push.isForRelay() ? Coverage.PUSHED_TO_RELAY : Coverage.PUSHED;
+        return apply(topic, push.delta(), coverage, push.hops(), peer, isConnected);
     }
 
     /**
@@ -105,7 +109,8 @@ public final class RunApplier {
                 .roleOf(peer)
                 .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
         topic.room().makeRoomFor(runs);
-        boolean isBulk = coverage != Coverage.PUSHED && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
+        boolean isPushed = coverage == Coverage.PUSHED || coverage == Coverage.PUSHED_TO_RELAY;
+        boolean isBulk = !isPushed && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
 
         for (int i = 0; i < runs.size(); i++) {
             Run received = runs.get(i);
@@ -125,13 +130,17 @@ public final class RunApplier {
             if (isConnected && !outcome.purgedWrites().isEmpty() && !context.isObserver()) {
                 notifyOfPurged(peer, topic, run.origin(), outcome.purgedWrites());
             }
-            boolean isCatchUp = coverage != Coverage.PUSHED && isCatchUp(topic, run, outcome, isBulk);
+            Way way = switch (coverage) {
+                case PUSHED -> Way.PUSHED;
+                case PUSHED_TO_RELAY -> Way.PUSHED_TO_RELAY;
+                case FETCHED, MAY_HAVE_GAPS -> isCatchUp(topic, run, outcome, isBulk) ? Way.CAUGHT_UP : Way.FETCHED;
+            };
             pushScheduler.onSegmentReceived(
                     topic,
                     run.origin(),
                     outcome.watermarkBefore(),
                     outcome.applied(),
-                    new RunSource(from, peerWatermark, hops, isCatchUp));
+                    new RunSource(from, peerWatermark, hops, way));
             if (outcome.refusal() != MergeResult.Refusal.NONE) {
                 reportRefusal(peer, topic, run, outcome);
             } else if (outcome.hasGap() && coverage != Coverage.MAY_HAVE_GAPS) {

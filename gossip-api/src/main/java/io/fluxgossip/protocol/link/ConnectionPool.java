@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><i>Kept</i> connections go to the peers that the open topics and failure detection need, at most {@code
- *       maxLinks} of them. They are opened at once, and again if they close.
+ *       maxLinks} of them. They are opened at once, and again if they close. A large cluster with zones keeps
+ *       as many again within the zone, so that pushes do not displace the connections that probes visit.
  *   <li><i>Temporary</i> connections are opened when there is a message for another peer, and closed when they are idle
  *       or their place is needed. At most {@code maxLinks} of these are opened. Kept connections that are no longer
  *       needed become temporary and may exceed that number until the next idle check, since closing them at once causes
@@ -60,6 +61,9 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
     private final LinkPhases phases = new LinkPhases();
     private Set<NodeId> kept = Set.of();
+
+    /** The peers whose connections are kept only for pushes within this node's zone. */
+    private Set<NodeId> keptInZone = Set.of();
 
     /** The temporary connections, the least recently used first. */
     private final Set<PeerLink> temporary = new LinkedHashSet<>();
@@ -250,7 +254,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
         boolean wasUpForLong = context.nowMillis() - link.openedMillis() >= RECONNECT_MILLIS;
         remove(link);
         context.count(Counter.CONNECTIONS_LOST, 1);
-        if (!kept.contains(peer)) {
+        if (!isKept(link)) {
             return link.mayHaveLostMessages(context.nowMillis()) && peers.contains(peer);
         }
         if (wasUpForLong) {
@@ -349,8 +353,9 @@ public final class ConnectionPool implements PeerSelection.Connections {
      *
      * @param essential the few peers that keep the cluster connected, whatever the topics need
      * @param needs for each push strategy and for the rounds, the peers that they need
+     * @param needsInZone for each push strategy, the members of this node's zone that it needs besides
      */
-    public void keep(List<NodeId> essential, List<List<NodeId>> needs) {
+    public void keep(List<NodeId> essential, List<List<NodeId>> needs, List<List<NodeId>> needsInZone) {
         for (PeerLink link : phases.notUp()) {
             boolean hasDeparted = !peers.contains(link.peer()) && !nodes.contains(link.peer());
             if (hasDeparted) {
@@ -358,6 +363,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
             }
         }
         kept = chooseKept(essential, needs);
+        keptInZone = chooseKept(List.of(), needsInZone);
         temporary.removeIf(this::isKept);
         for (PeerLink link : links.values()) {
             boolean isWaiting = link.phase() == Phase.WAITING;
@@ -368,8 +374,10 @@ public final class ConnectionPool implements PeerSelection.Connections {
                 temporary.add(link);
             }
         }
-        kept.forEach(this::expect);
-        kept.stream().map(this::up).filter(Objects::nonNull).forEach(initialSync::schedule);
+        for (Set<NodeId> wanted : List.of(kept, keptInZone)) {
+            wanted.forEach(this::expect);
+            wanted.stream().map(this::up).filter(Objects::nonNull).forEach(initialSync::schedule);
+        }
         context.defer(FollowUp.CONNECTIONS);
     }
 
@@ -397,7 +405,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     private boolean isKept(PeerLink link) {
-        return isKept(link.peer());
+        return kept.contains(link.peer()) || keptInZone.contains(link.peer());
     }
 
     // Initial sync

@@ -45,7 +45,7 @@ public final class PeerSelection {
 
         boolean isConnected(NodeId peer);
 
-        /** Whether the connection to a peer stays open while it is idle. */
+        /** Whether the connection to a peer stays open while it is idle, and not only for pushes within a zone. */
         boolean isKept(NodeId peer);
 
         /** Whether this node may open another connection without closing one. */

@@ -5,7 +5,9 @@ import io.fluxgossip.protocol.message.MemberState;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The members as confirmations count them: without observers, and with what this node knows of its own join. */
+/**
+ * The members as confirmations and zones count them: without observers, and with what this node knows of its own join.
+ */
 public final class Roster {
 
     private final MemberTable table;
@@ -107,5 +109,15 @@ public final class Roster {
     public boolean isLeaving(NodeId member) {
         MemberTable.Row row = table.get(member);
         return row != null && row.memberState().phase() == MemberState.Phase.LEAVING;
+    }
+
+    /** Returns the zone of a member or of this node; empty if it has none. */
+    public String zoneOf(NodeId node) {
+        MemberState self = local.memberState();
+        if (self != null && self.member().equals(node)) {
+            return self.zone();
+        }
+        MemberTable.Row row = table.get(node);
+        return row == null ? "" : row.memberState().zone();
     }
 }

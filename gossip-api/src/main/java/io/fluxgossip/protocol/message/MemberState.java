@@ -57,6 +57,9 @@ public record MemberState(
     /** The tag that marks an observer. It is a tag because every version of the library forwards tags. */
     public static final String OBSERVER_TAG = "$observer";
 
+    /** The tag whose value is the zone of a member. */
+    public static final String ZONE_TAG = "$zone";
+
     /** The highest plausible generation or incarnation. Up to it, their sum leaves room for a refutation. */
     private static final long MAX_REFUTABLE = 1L << 61;
 
@@ -119,6 +122,11 @@ public record MemberState(
     /** Whether the node is an observer, which members neither count nor wait for. */
     public boolean isObserver() {
         return tags.containsKey(OBSERVER_TAG);
+    }
+
+    /** Returns the zone of the member; empty if it has none. */
+    public String zone() {
+        return tags.getOrDefault(ZONE_TAG, "");
     }
 
     /** Whether the member has not found its cluster yet. */

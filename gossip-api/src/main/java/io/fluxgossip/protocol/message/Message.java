@@ -91,12 +91,18 @@ public sealed interface Message {
      * peer to lack.
      *
      * @param hops number of connections that the newest entry has travelled, including this one; 0 if unknown
+     * @param isForRelay whether the receiver is to pass the entries on within its zone
      */
-    record Push(String topic, Delta delta, int hops) implements Notice {
+    record Push(String topic, Delta delta, int hops, boolean isForRelay) implements Notice {
         public Push {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(delta, "delta");
             checkHops(hops);
+        }
+
+        /** Creates a push that is not for a relay. */
+        public Push(String topic, Delta delta, int hops) {
+            this(topic, delta, hops, false);
         }
 
         /** Creates a push with an unknown number of hops. */

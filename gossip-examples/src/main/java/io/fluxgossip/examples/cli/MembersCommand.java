@@ -5,6 +5,7 @@ import io.fluxgossip.MemberTopics;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,12 +26,15 @@ final class MembersCommand extends ObserverCommand {
     int run(ObservedCluster observed, Output out) {
         Map<String, ObjectNode> rows = new TreeMap<>();
         observed.reports().forEach(report -> rows.put(report.member().name(), row(report.member())));
+        List<String> columns = new ArrayList<>(List.of("name", "address", "state", "started", "tags"));
         if (all) {
             addFailed(observed, rows);
-            out.table(List.copyOf(rows.values()), "name", "address", "state", "since", "started", "tags");
-        } else {
-            out.table(List.copyOf(rows.values()), "name", "address", "state", "started", "tags");
+            columns.add(columns.indexOf("started"), "since");
         }
+        if (rows.values().stream().anyMatch(row -> row.has("zone"))) {
+            columns.add(columns.indexOf("tags"), "zone");
+        }
+        out.table(List.copyOf(rows.values()), columns.toArray(String[]::new));
         return 0;
     }
 
@@ -60,6 +64,7 @@ final class MembersCommand extends ObserverCommand {
                 .put("address", member.address())
                 .put("state", member.state().name().toLowerCase(Locale.ROOT))
                 .put("started", Instant.ofEpochMilli(member.id().generation()).toString());
+        member.zone().ifPresent(zone -> row.put("zone", zone));
         new TreeMap<>(member.tags()).forEach(row.putObject("tags")::put);
         return row;
     }

@@ -70,6 +70,12 @@ final class NodeCommand implements Callable<Integer> {
     private String cluster = "";
 
     @Option(
+            names = "--zone",
+            description = "Availability zone or site of this node. If all nodes have one, a write crosses into each"
+                    + " other zone once (default: none).")
+    private Optional<String> zone = Optional.empty();
+
+    @Option(
             names = "--seed",
             paramLabel = "host:port",
             converter = Addresses.class,
@@ -163,9 +169,10 @@ final class NodeCommand implements Callable<Integer> {
                 .name(name)
                 .bind(bind.host(), bind.port())
                 .seeds(seeds());
+        RSocketGossip placed = zone.map(plan::zone).orElse(plan);
         return advertise
-                .map(address -> plan.advertise(address.host(), address.port()))
-                .orElse(plan);
+                .map(address -> placed.advertise(address.host(), address.port()))
+                .orElse(placed);
     }
 
     private Seeds seeds() {

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes a {@link Push} in protobuf, the most frequent message: the topic, its segments, and the number of
- * connections that the newest entry has crossed.
+ * Encodes and decodes a {@link Push} in protobuf, the most frequent message: the topic, its segments, and their route.
  */
 final class PushFormat {
 
     private static final int TOPIC = 1 << Tags.SHIFT | Tags.LENGTH;
     private static final int RUNS = 2 << Tags.SHIFT | Tags.LENGTH;
     private static final int HOPS = 3 << Tags.SHIFT | Tags.VARINT;
+    private static final int RELAY = 4 << Tags.SHIFT | Tags.VARINT;
 
     private PushFormat() {}
 
@@ -22,20 +22,23 @@ final class PushFormat {
         out.text(TOPIC, push.topic());
         RunFormat.writeAll(RUNS, push.delta(), out);
         out.number(HOPS, push.hops());
+        out.flag(RELAY, push.isForRelay());
     }
 
     static Push read(FieldReader in) {
         String topic = null;
         List<Run> runs = new ArrayList<>(1);
         int hops = 0;
+        boolean isForRelay = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
                 case RUNS -> runs.add(in.nested(RunFormat::read));
                 case HOPS -> hops = in.intNumber("number of hops");
+                case RELAY -> isForRelay = in.flag();
                 default -> in.skip(tag);
             }
         }
-        return new Push(in.required("topic", topic), new Delta(runs), hops);
+        return new Push(in.required("topic", topic), new Delta(runs), hops, isForRelay);
     }
 }
