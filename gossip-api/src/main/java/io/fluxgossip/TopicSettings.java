@@ -6,7 +6,9 @@ import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Topology;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Settings that all kinds of topics have: modes, limits and durability. Immutable; each method returns a changed copy.
@@ -32,6 +34,18 @@ public abstract class TopicSettings<S extends TopicSettings<S>> {
     /** Selects the peers to which updates are pushed in sync mode; {@link Dissemination#auto} by default. */
     public final S dissemination(Dissemination dissemination) {
         return with(config.withDissemination(dissemination));
+    }
+
+    /**
+     * Names the neighbours of each node, between which the updates of this topic travel in both modes; none by default.
+     * Pushes are flooded along the graph, unless a {@link #dissemination} other than {@code auto()} is set. The regular
+     * exchanges go to the neighbours in turn, and one in 64 intervals to any other holder, which repairs what the graph
+     * has failed to carry. Readiness, {@code leave} and acknowledgements ask all holders, as without a topology.
+     *
+     * @since 0.1.0
+     */
+    public final S topology(Topology topology) {
+        return with(config.withTopology(Objects.requireNonNull(topology, "topology")));
     }
 
     /** Sets how exchanges find differences; {@link Reconciliation#auto()} by default. */

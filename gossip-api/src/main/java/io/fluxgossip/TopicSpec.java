@@ -188,6 +188,7 @@ public final class TopicSpec<K, V> extends TopicSettings<TopicSpec<K, V>> {
         return "topic " + config.name() + " (" + keys + " -> " + values + ", " + config.mode() + ", "
                 + config.dissemination() + ", " + config.reconciliation() + ", " + config.exchanges() + ", "
                 + config.limits() + ", " + config.tombstoneTtl()
+                + (config.topology() == null ? "" : ", along " + config.topology())
                 + (ttlMillis == 0 ? "" : ", for " + Duration.ofMillis(ttlMillis))
                 + (failsOnUnreadable ? ", fails on what it cannot read)" : ")");
     }

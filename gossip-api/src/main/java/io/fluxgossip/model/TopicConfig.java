@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param tombstoneTtl how long a delete is remembered; 1 ms or more. It should be longer than nodes stay disconnected
  * @param fsync when writes are forced to the disk; null for a topic that is only in memory
  * @param isPartial whether this node is ready even if its limits allow only a part of the topic
+ * @param topology the graph along which updates travel in both modes; null if there is none
  */
 public record TopicConfig(
         String name,
@@ -21,7 +22,8 @@ public record TopicConfig(
         Limits limits,
         Duration tombstoneTtl,
         @Nullable Fsync fsync,
-        boolean isPartial) {
+        boolean isPartial,
+        @Nullable Topology topology) {
 
     /** The default of {@code tombstoneTtl}: 1 day. */
     public static final Duration TOMBSTONE_TTL = Duration.ofDays(1);
@@ -47,7 +49,21 @@ public record TopicConfig(
         }
     }
 
-    /** Creates the settings of a topic that is not partial. */
+    /** Creates the settings of a topic without a topology. */
+    public TopicConfig(
+            String name,
+            Mode mode,
+            Dissemination dissemination,
+            Reconciliation reconciliation,
+            Exchanges exchanges,
+            Limits limits,
+            Duration tombstoneTtl,
+            @Nullable Fsync fsync,
+            boolean isPartial) {
+        this(name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, null);
+    }
+
+    /** Creates the settings of a topic that is not partial, and has no topology. */
     public TopicConfig(
             String name,
             Mode mode,
@@ -79,48 +95,59 @@ public record TopicConfig(
     /** Returns a copy with this {@code mode}. */
     public TopicConfig withMode(Mode mode) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code dissemination}. */
     public TopicConfig withDissemination(Dissemination dissemination) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code reconciliation}. */
     public TopicConfig withReconciliation(Reconciliation reconciliation) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code exchanges}. */
     public TopicConfig withExchanges(Exchanges exchanges) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code tombstoneTtl}. */
     public TopicConfig withTombstoneTtl(Duration ttl) {
-        return new TopicConfig(name, mode, dissemination, reconciliation, exchanges, limits, ttl, fsync, isPartial);
+        return new TopicConfig(
+                name, mode, dissemination, reconciliation, exchanges, limits, ttl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code limits}. */
     public TopicConfig withLimits(Limits limits) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code fsync}. */
     public TopicConfig withFsync(Fsync fsync) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Returns a copy with this {@code isPartial}. */
     public TopicConfig withPartial(boolean isPartial) {
         return new TopicConfig(
-                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial);
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
+    }
+
+    /**
+     * Returns a copy with this {@code topology}.
+     *
+     * @since 0.1.0
+     */
+    public TopicConfig withTopology(@Nullable Topology topology) {
+        return new TopicConfig(
+                name, mode, dissemination, reconciliation, exchanges, limits, tombstoneTtl, fsync, isPartial, topology);
     }
 
     /** Whether the topic is stored on the disk. */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A graph of members, along whose edges updates are pushed. All nodes that know the same members compute the same
+ * A graph of members, along whose edges updates travel. All nodes that know the same members compute the same
  * graph. The methods below number members by the order of their names.
  */
 @FunctionalInterface
@@ -93,7 +93,8 @@ public interface Topology {
     }
 
     /**
-     * Returns a fixed graph. A member that is not in it has no neighbours, and receives updates by exchanges.
+     * Returns a fixed graph. A member that is not in it has no neighbours, and receives updates by exchanges with any
+     * member.
      *
      * @param neighbours names of members, each with the names to which it pushes
      */

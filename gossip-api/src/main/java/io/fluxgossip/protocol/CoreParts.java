@@ -157,9 +157,11 @@ final class CoreParts {
     OpenTopic addTopic(TopicConfig config, Replica replica) {
         clock.observe(Math.min(replica.lastTimestamp(), context.maxTimestamp()));
         replica.setRole(context.role());
-        // Only these forms show an observer the digests of the members, which it follows.
+        // Only these forms show an observer the digests of the members, which it follows. It is no part of a graph.
         TopicConfig used = context.isObserver()
-                ? config.withReconciliation(Reconciliation.auto()).withExchanges(Exchanges.PUSH_PULL)
+                ? config.withReconciliation(Reconciliation.auto())
+                        .withExchanges(Exchanges.PUSH_PULL)
+                        .withTopology(null)
                 : config;
         OpenTopic topic = new OpenTopic(context, peers, used, replica);
         topics.add(topic);

@@ -125,7 +125,7 @@ public final class PushScheduler {
     private List<NodeId> requiredPeersOf(OpenTopic topic) {
         Holders holders = topic.holders();
         if (!topic.mode().pushes()) {
-            return selection.isLarge() ? holders.partners() : List.of();
+            return selection.isLarge() || topic.hasTopology() ? topic.partners() : List.of();
         }
         List<NodeId> required = strategyOf(topic).requiredPeers();
         return holders.areFew() ? required.stream().filter(holders::holds).toList() : required;

@@ -8,7 +8,6 @@ import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,22 +15,36 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the topics that some members lack exchanges among their holders. The peer of a regular round is any member, so
- * it may never be a holder. Such a topic then <i>visits</i> its {@linkplain Holders#partners partners} in turn, whether
- * they are connected or not.
+ * Gives exchanges to the topics that cannot use the peer of a regular round, which is any member: some members lack
+ * them, or they have a topology. Such a topic <i>visits</i> its {@linkplain OpenTopic#partners partners} in turn,
+ * whether they are connected or not.
  *
- * <p>A topic whose updates depend on exchanges makes a visit in each round, until all partners have shown the same
- * state. Otherwise it makes one after {@value #QUIET_ROUNDS} rounds without a holder, which repairs what is left.
+ * <p>A topic whose updates depend on visits makes one in each round, until all partners have shown the same state.
+ * Otherwise it makes one after {@value #QUIET_ROUNDS} rounds without a holder, which repairs what is left.
+ *
+ * <p>The graph of a topology may be broken, by its definition or by a member that is full or unreachable. So a topic
+ * with a topology sometimes makes a <i>detour</i>: it also visits a random holder.
  */
 final class HolderVisits {
 
     private static final int QUIET_ROUNDS = 16;
 
+    /** Mean number of rounds between two detours. Under steady writes, each moves entries off the graph. */
+    private static final int ROUNDS_PER_DETOUR = 64;
+
+    /**
+     * Mean number of rounds between two detours while the graph does not connect all holders, or a partner is
+     * unreachable.
+     */
+    private static final int ROUNDS_PER_NEEDED_DETOUR = 2;
+
     private final CoreContext context;
+    private final Predicate<NodeId> isConnected;
     private final Map<String, Visits> byTopic = new HashMap<>();
 
     /** The visits of one topic. */
@@ -54,7 +67,8 @@ final class HolderVisits {
         }
     }
 
-    HolderVisits(CoreContext context) {
+    HolderVisits(CoreContext context, Predicate<NodeId> isConnected) {
+        this.isConnected = isConnected;
         this.context = context;
     }
 
@@ -65,12 +79,13 @@ final class HolderVisits {
      * @param regularPeer the peer of the regular exchange; null if there is none
      */
     SetMultimap<NodeId, OpenTopic> plan(List<OpenTopic> topics, @Nullable NodeId regularPeer) {
+        SetMultimap<NodeId, OpenTopic> plan = new SetMultimap<>();
         List<Visits> due = new ArrayList<>();
         for (OpenTopic topic : topics) {
             Visits visits = byTopic.computeIfAbsent(topic.name(), name -> new Visits(topic));
-            if (regularPeer != null && topic.holders().isExpectedToHold(regularPeer)) {
+            if (regularPeer != null && topic.holders().isExpectedToHold(regularPeer) && !topic.hasTopology()) {
                 visits.roundsWithoutHolder = 0;
-            } else if (!topic.holders().partners().isEmpty()) {
+            } else if (!topic.partners().isEmpty()) {
                 visits.roundsWithoutHolder++;
                 if (visits.roundsWithoutHolder >= QUIET_ROUNDS || isEager(visits)) {
                     due.add(visits);
@@ -78,31 +93,55 @@ final class HolderVisits {
             }
         }
         due.sort(Comparator.comparingInt(visits -> -visits.roundsWithoutHolder - (isEager(visits) ? QUIET_ROUNDS : 0)));
-        SetMultimap<NodeId, OpenTopic> plan = new SetMultimap<>();
         for (Visits visits : due) {
-            List<NodeId> partners = visits.topic.holders().partners();
+            List<NodeId> partners = visits.topic.partners();
             int index = indexOfNext(visits, partners);
-            if (plan.keys().size() < context.config().maxLinks() || plan.keys().contains(partners.get(index))) {
+            if (hasRoom(plan, partners.get(index))) {
                 plan.add(partners.get(index), visits.topic);
                 visits.nextPartner = index + 1;
                 visits.roundsWithoutHolder = 0;
             }
         }
+        addDetours(topics, plan);
         return plan;
+    }
+
+    private boolean hasRoom(SetMultimap<NodeId, OpenTopic> plan, NodeId peer) {
+        return plan.keys().size() < context.config().maxLinks() || plan.keys().contains(peer);
+    }
+
+    /** The topics of one round share their random number, so that those with the same holders share an exchange. */
+    private void addDetours(List<OpenTopic> topics, SetMultimap<NodeId, OpenTopic> plan) {
+        List<OpenTopic> withTopology =
+                topics.stream().filter(OpenTopic::hasTopology).toList();
+        if (withTopology.isEmpty()) {
+            return;
+        }
+        int turn = context.random().nextInt(ROUNDS_PER_DETOUR);
+        int choice = context.random().nextInt(Integer.MAX_VALUE);
+        for (OpenTopic topic : withTopology) {
+            List<NodeId> holders = topic.recipients().all();
+            boolean isBroken =
+                    topic.hasUnreachedMembers() || !topic.partners().stream().allMatch(isConnected);
+            boolean isDue = turn % (isBroken ? ROUNDS_PER_NEEDED_DETOUR : ROUNDS_PER_DETOUR) == 0;
+            if (isDue && !holders.isEmpty() && hasRoom(plan, holders.get(choice % holders.size()))) {
+                plan.add(holders.get(choice % holders.size()), topic);
+            }
+        }
     }
 
     /**
      * Returns whether a topic needs a visit in each round. That is so for an observer, which no member visits, and if
-     * neither pushes nor the visits of the other holders are sure to bring the updates.
+     * neither pushes nor the visits of the other holders are sure to bring the updates. With a topology, only visits
+     * repair lost pushes and spread the agreement.
      */
     private boolean isEager(Visits visits) {
         OpenTopic topic = visits.topic;
-        if (context.isObserver()) {
+        if (context.isObserver() || (topic.hasTopology() && topic.agreement().hasAnySubscriber())) {
             return true;
         }
-        return !topic.arePushesEnough()
-                && (!topic.switches().mayPush()
-                        || !topic.holders().partners().stream().allMatch(visits::isEqual));
+        return (topic.hasTopology() || !topic.arePushesEnough())
+                && (!topic.switches().mayPush() || !topic.partners().stream().allMatch(visits::isEqual));
     }
 
     /** Returns the index of the next partner that may differ, or else of the next one. */
@@ -136,7 +175,7 @@ final class HolderVisits {
                     visits.equal.remove(peer);
                 } else {
                     visits.equal.add(peer);
-                    visits.equal.retainAll(visits.topic.holders().partners());
+                    visits.equal.retainAll(visits.topic.partners());
                 }
             }
         }

@@ -208,6 +208,10 @@ public final class PeerSyncs implements PullRequests {
                 && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
     }
 
+    boolean isConnected(NodeId peer) {
+        return links.isConnected(peer);
+    }
+
     boolean isConnectedOrMember(NodeId peer) {
         return links.isConnected(peer) || peers.contains(peer);
     }

@@ -18,9 +18,11 @@ import io.fluxgossip.protocol.table.VersionFilter;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The exchange has a request for each topic, or one hash over several topics, the <i>summary</i>. If the peer's
  * summary differs, a second exchange has a request for each topic that may differ. The built-in topic of modes belongs
- * to every round. {@link HolderVisits} adds exchanges for the topics that the peer lacks.
+ * to every round. {@link HolderVisits} adds exchanges for the topics that the peer lacks, and replaces the
+ * requests for topics with a topology.
  */
 public final class Rounds {
 
@@ -47,6 +50,7 @@ public final class Rounds {
     private final HolderReports holders;
     private final HolderVisits visits;
     private final TopicsByInterval byInterval = new TopicsByInterval();
+    private final Set<OpenTopic> withTopology = new LinkedHashSet<>();
 
     /** The intervals whose timer is running. */
     private final Set<Long> runningIntervals = new TreeSet<>();
@@ -65,7 +69,7 @@ public final class Rounds {
             PushTargets pushTargets,
             HolderReports holders) {
         this.holders = holders;
-        this.visits = new HolderVisits(context);
+        this.visits = new HolderVisits(context, syncs::isConnected);
         this.context = context;
         this.topics = topics;
         this.selection = selection;
@@ -76,6 +80,9 @@ public final class Rounds {
     /** Adds a topic to the rounds of its current interval, and starts those if it is their first topic. */
     public void schedule(OpenTopic topic) {
         byInterval.put(topic);
+        if (topic.hasTopology()) {
+            withTopology.add(topic);
+        }
         long intervalMillis = topic.intervalMillis();
         long delayMillis = context.untilFirstRound(intervalMillis);
         if (runningIntervals.add(intervalMillis)) {
@@ -85,6 +92,7 @@ public final class Rounds {
 
     public void onTopicClosed(OpenTopic topic) {
         byInterval.remove(topic);
+        withTopology.remove(topic);
         visits.forget(topic);
     }
 
@@ -107,18 +115,18 @@ public final class Rounds {
         } else {
             sendRound(sync, intervalMillis);
         }
-        if (!holders.partialTopics().isEmpty()) {
+        if (!holders.partialTopics().isEmpty() || !withTopology.isEmpty()) {
             visitHolders(intervalMillis, peer);
         }
     }
 
     /**
-     * Handles a peer that has refused entries of a topic. In a large cluster, such neighbours could stand between this
-     * node and all that hold a write, so it sometimes compares the topic with another member.
+     * Handles a peer that has refused entries of a topic. In a large cluster or a topology, such neighbours could stand
+     * between this node and all that hold a write, so it sometimes compares the topic with another member.
      */
     void onPeerFull(OpenTopic topic) {
         List<NodeId> members = topic.recipients().all();
-        if (selection.isLarge()
+        if ((selection.isLarge() || topic.hasTopology())
                 && !topic.replica().hasRefusedWrites()
                 && !members.isEmpty()
                 && context.random().nextInt(FULL_PEERS_PER_DETOUR) == 0) {
@@ -127,10 +135,11 @@ public final class Rounds {
     }
 
     private void visitHolders(long intervalMillis, @Nullable NodeId regularPeer) {
-        List<OpenTopic> partial = holders.partialTopics().stream()
+        List<OpenTopic> visitors = Stream.concat(holders.partialTopics().stream(), withTopology.stream())
+                .distinct()
                 .filter(topic -> topic.intervalMillis() == intervalMillis && !topic.isBuiltIn())
                 .toList();
-        SetMultimap<NodeId, OpenTopic> plan = visits.plan(partial, regularPeer);
+        SetMultimap<NodeId, OpenTopic> plan = visits.plan(visitors, regularPeer);
         for (NodeId holder : plan.keys()) {
             syncs.with(holder).waiting().visit(plan.get(holder));
         }
@@ -240,9 +249,13 @@ public final class Rounds {
         }
     }
 
-    /** Adds the request for a topic, if the peer has the right to read it. */
+    /**
+     * Adds the request for a topic, if the peer has the right to read it. A topic with a topology is requested only
+     * until the peer has said whether it holds it, since all nodes must draw their graphs over the same holders.
+     */
     private void add(PeerSync sync, OpenTopic topic) {
-        if (!topic.mayRead(sync.peer())) {
+        if (!topic.mayRead(sync.peer())
+                || (topic.hasTopology() && topic.holders().holds(sync.peer()))) {
             return;
         }
         if (DigestForms.sendsWholeState(topic) && !context.isObserver()) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +53,13 @@ public final class Neighbours {
     private List<NodeId> compute(List<NodeId> peers) {
         List<String> names = new NameList(peers);
         CheckedTopology silent = CheckedTopology.silent(topology);
-        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK && !silent.connectsAll()) {
-            reportUnreached(new Reachability(silent, context.self().name(), names).unreached());
+        Set<String> readers = topic.hasTopology() ? namesOfReaders(peers) : Set.of();
+        if (names.size() <= MAX_PEERS_FOR_REACHABILITY_CHECK) {
+            boolean connectsAll = readers.isEmpty() && silent.connectsAll();
+            reportUnreached(
+                    connectsAll
+                            ? Set.of()
+                            : new Reachability(silent, context.self().name(), names, readers).unreached());
         }
         return new CheckedTopology(topology, this::reportFailure)
                 .neighbours(context.self().name(), names).stream()
@@ -62,6 +68,14 @@ public final class Neighbours {
                         .filter(index -> index >= 0)
                         .map(peers::get)
                         .toList();
+    }
+
+    /** Returns the peers that may not write the topic. No member accepts what they pass on. */
+    private Set<String> namesOfReaders(List<NodeId> peers) {
+        return peers.stream()
+                .filter(peer -> !topic.mayWrite(peer))
+                .map(NodeId::name)
+                .collect(Collectors.toSet());
     }
 
     /** Reports the unreachable members, with one name as an example, if their number has changed. */

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Rights.Access;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
@@ -51,6 +52,9 @@ public final class OpenTopic {
     private final Peers peers;
 
     private final Holders holders;
+
+    /** The neighbours in the topic's topology; null if it has none. */
+    private final @Nullable Neighbours neighbours;
 
     /** The present members whose events were refused. */
     private final Set<NodeId> publishers = new SparseSet<>();
@@ -108,6 +112,8 @@ public final class OpenTopic {
         this.mode = config.mode();
         this.peers = peers;
         this.holders = new Holders(context, peers, this::mayRead);
+        Topology topology = config.topology();
+        this.neighbours = topology == null ? null : new Neighbours(context, this, topology);
         replica.setMembers(new Members());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
@@ -234,6 +240,17 @@ public final class OpenTopic {
     /** Returns {@link Holders#recipients}. */
     public Peers recipients() {
         return holders.recipients();
+    }
+
+    public boolean hasTopology() {
+        return neighbours != null;
+    }
+
+    /** Returns the members that this topic visits: its neighbours in its topology, or else {@link Holders#partners}. */
+    public List<NodeId> partners() {
+        return neighbours == null
+                ? holders.partners()
+                : neighbours.among(recipients().all());
     }
 
     /** Returns the part that knows which members have the topic open. */
@@ -370,9 +387,14 @@ public final class OpenTopic {
         return disseminationIn(mode);
     }
 
-    /** Returns the dissemination that applies in a mode: the mode's own, or else that of the topic. */
+    /**
+     * Returns the dissemination that applies in a mode: the mode's own, or else that of the topic. The automatic one
+     * floods along the topology, if there is one.
+     */
     public Dissemination disseminationIn(Mode otherMode) {
-        return otherMode.dissemination().orElse(config.dissemination());
+        Dissemination chosen = otherMode.dissemination().orElse(config.dissemination());
+        Topology topology = config.topology();
+        return topology != null && chosen instanceof Dissemination.Auto ? Dissemination.flood(topology) : chosen;
     }
 
     /**
@@ -399,6 +421,11 @@ public final class OpenTopic {
         boolean hasChanged = members != unreachedCount;
         unreachedCount = members;
         return hasChanged;
+    }
+
+    /** Returns whether a graph of this topic is known to leave members unreachable. */
+    public boolean hasUnreachedMembers() {
+        return unreachedCount > 0;
     }
 
     /** Returns whether pushes reach all holders unless a message is lost. */

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the members that this node's pushes cannot reach in a topology, even if every node forwards them. It is a
- * breadth-first search over node names. {@link Neighbours} uses it to warn of a topology that does not connect all
+ * Finds the members that this node's pushes cannot reach in a topology, even if every node that can forwards them. It
+ * is a breadth-first search over node names. {@link Neighbours} uses it to warn of a topology that does not connect all
  * members.
  */
 final class Reachability {
@@ -17,8 +17,11 @@ final class Reachability {
     private final CheckedTopology topology;
     private final String self;
     private final List<String> members;
+    private final Set<String> deadEnds;
 
-    Reachability(CheckedTopology topology, String self, List<String> peers) {
+    /** @param deadEnds the peers that pass nothing on */
+    Reachability(CheckedTopology topology, String self, List<String> peers, Set<String> deadEnds) {
+        this.deadEnds = deadEnds;
         this.topology = topology;
         this.self = self;
         this.members = new ArrayList<>(peers);
@@ -33,7 +36,7 @@ final class Reachability {
         Deque<String> toVisit = new ArrayDeque<>(List.of(self));
         while (!toVisit.isEmpty() && !unreached.isEmpty()) {
             for (String neighbour : neighbours(toVisit.remove())) {
-                if (unreached.remove(neighbour)) {
+                if (unreached.remove(neighbour) && !deadEnds.contains(neighbour)) {
                     toVisit.add(neighbour);
                 }
             }
