@@ -43,12 +43,17 @@ final class GossipEndpoint {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     private final GossipNode node;
+    private final @Nullable String zone;
     private final List<ReplicatedTopic> topics;
     private final Show values;
 
-    /** @param values who may see values */
-    GossipEndpoint(GossipNode node, List<ReplicatedTopic> topics, Show values) {
+    /**
+     * @param zone null if the node has none
+     * @param values who may see values
+     */
+    GossipEndpoint(GossipNode node, @Nullable String zone, List<ReplicatedTopic> topics, Show values) {
         this.node = node;
+        this.zone = zone;
         this.topics = topics;
         this.values = values;
     }
@@ -57,6 +62,7 @@ final class GossipEndpoint {
     record Overview(
             String node,
             String address,
+            @Nullable String zone,
             Health.State state,
             List<String> reasons,
             List<Peer> members,
@@ -109,6 +115,7 @@ final class GossipEndpoint {
                 .map(states -> new Overview(
                         node.id().name(),
                         node.address().toString(),
+                        zone,
                         health.state(),
                         health.reasons(),
                         members,

@@ -24,7 +24,9 @@ public final class GossipEndpointAutoConfiguration {
         Show values = Binder.get(environment)
                 .bind("management.endpoint.gossip.show-values", Show.class)
                 .orElseGet(() -> Show.NEVER);
-        return new GossipEndpoint(node, topics.stream().toList(), values);
+        String zone = environment.getProperty("fluxgossip.zone", "");
+        return new GossipEndpoint(
+                node, zone.isBlank() ? null : zone, topics.stream().toList(), values);
     }
 
     @Bean

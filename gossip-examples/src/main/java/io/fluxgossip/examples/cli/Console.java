@@ -229,10 +229,11 @@ final class Console {
         ObjectNode reply = reply(request);
         ArrayNode list = reply.putArray("members");
         for (Member member : members.now()) {
-            list.addObject()
+            ObjectNode row = list.addObject()
                     .put("name", member.name())
                     .put("address", member.address())
                     .put("state", member.state().name().toLowerCase(Locale.ROOT));
+            member.zone().ifPresent(zone -> row.put("zone", zone));
         }
         return reply;
     }
