@@ -1,5 +1,6 @@
 package io.fluxgossip.simulation;
 
+import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,5 +71,25 @@ public final class MessageTally implements ClusterHooks.MessageListener {
     public void reset() {
         byKind.clear();
         bySender.clear();
+    }
+
+    /** Returns the number of entries that a message carries, whether they are pushed, requested or streamed. */
+    public static int entriesIn(Message message) {
+        if (message instanceof Message.Push push) {
+            return push.delta().entryCount();
+        }
+        if (message instanceof Message.State piece) {
+            return piece.delta().entryCount() + piece.beyondGaps().entryCount();
+        }
+        return message instanceof Message.Answer answer
+                ? answer.responses().stream().mapToInt(MessageTally::entriesIn).sum()
+                : 0;
+    }
+
+    private static int entriesIn(DigestResponse response) {
+        if (response instanceof DigestResponse.Lacking lacking) {
+            return lacking.delta().entryCount();
+        }
+        return response instanceof DigestResponse.Found found ? found.delta().entryCount() : 0;
     }
 }

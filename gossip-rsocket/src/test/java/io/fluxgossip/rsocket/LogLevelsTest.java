@@ -12,9 +12,11 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
@@ -57,6 +59,36 @@ class LogLevelsTest {
         cluster.advance(ofMinutes(3));
 
         assertThat(log.warnings()).isEmpty();
+    }
+
+    @Test
+    void zonesThatStayUnusedForAMinuteAreOneWarningWithTheReason() {
+        start(1);
+        GossipNode zoned = cluster.add("zoned", node -> node.zone("a"));
+        zoned.topic(FLAGS);
+        Stream.of("b", "c").forEach(name -> zoned.topic(TopicSpec.of(name, Codec.utf8(), Codec.utf8())));
+
+        cluster.advance(ofSeconds(59));
+        assertThat(log.warnings()).isEmpty();
+
+        cluster.advance(ofMinutes(10));
+        assertThat(log.warnings())
+                .singleElement()
+                .asString()
+                .contains("does not use zones for topic 'flags'", "member n1 has no zone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 0", "4, 4"})
+    void zoneWithTooManyHoldersIsAWarning(int holders, int warnings) {
+        cluster.close();
+        cluster = SimulatedCluster.of(holders, 42, node -> node.zone("a").maxLinks(1));
+        cluster.topics(FLAGS);
+
+        cluster.advance(ofMinutes(3));
+
+        assertThat(log.count("zone 'a' has 4 holders, limit 3 (maxLinks)")).isEqualTo(warnings);
+        assertThat(log.warnings()).hasSize(warnings);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -51,6 +52,11 @@ final class MeteredCluster implements AutoCloseable {
     private final Map<String, Counts> countsAtBegin = new HashMap<>();
     private Duration beginning = Duration.ZERO;
     private int seeds = 3;
+
+    /** The zones of the nodes by name; empty unless {@link #useZones} was called. */
+    private final Map<String, String> zones = new HashMap<>();
+
+    private int zoneCount;
     private Consumer<GossipNode> application = node -> {};
 
     MeteredCluster(int size, long seed, Cuts cuts) {
@@ -127,9 +133,32 @@ final class MeteredCluster implements AutoCloseable {
                 oldest.stream().limit(seeds).map(seed -> new Address(seed, 1)).toArray(Address[]::new);
         String name = name(names.size());
         names.add(name);
-        GossipNode added = cluster.add(name, node -> node.seeds(Seeds.fixed(addresses)));
+        String zone = zoneCount == 0 ? null : "zone-" + names.size() % zoneCount;
+        if (zone != null) {
+            zones.put(name, zone);
+        }
+        Seeds chosen = Seeds.fixed(zone == null ? addresses : seedsIn(zone, addresses));
+        GossipNode added = cluster.add(name, node -> (zone == null ? node : node.zone(zone)).seeds(chosen));
         application.accept(added);
         return added;
+    }
+
+    /** Puts the nodes into so many zones in turn. Each has the nodes of its own zone as seeds, if there are any. */
+    void useZones(int count) {
+        zoneCount = count;
+    }
+
+    private Address[] seedsIn(String zone, Address[] otherwise) {
+        Address[] near = namesOf(nodes()).stream()
+                .filter(name -> zone.equals(zones.get(name)))
+                .limit(seeds)
+                .map(name -> new Address(name, 1))
+                .toArray(Address[]::new);
+        return near.length > 0 ? near : otherwise;
+    }
+
+    boolean areInOneZone(String one, String other) {
+        return Objects.equals(zones.get(one), zones.get(other));
     }
 
     /** Gives each further node as many seeds as the cluster has nodes, as a headless service does. */
@@ -163,6 +192,12 @@ final class MeteredCluster implements AutoCloseable {
             cutOff(victims);
         }
         namesOf(victims).forEach(hooks::endProcess);
+    }
+
+    /** Ends a node without any notice to its peers, whatever the kind of cuts. */
+    void losePower(GossipNode node) {
+        silence(node);
+        hooks.endProcess(node.id().name());
     }
 
     void heal() {

@@ -4,6 +4,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.simulation.MessageTally;
 
 /** Counts sent messages and bytes. */
 final class Traffic {
@@ -33,11 +34,8 @@ final class Traffic {
         int size = WireSize.bytesOf(message);
         messages++;
         bytes += size;
-        if (message instanceof Message.Push push) {
-            payloads += push.delta().entryCount();
-        } else if (message instanceof Message.State state) {
-            payloads += state.delta().entryCount() + state.beyondGaps().entryCount();
-        } else if (message instanceof Message.Answer answer) {
+        payloads += MessageTally.entriesIn(message);
+        if (message instanceof Message.Answer answer) {
             answered(answer, size);
         }
     }
@@ -46,12 +44,6 @@ final class Traffic {
         boolean digest = false;
         for (DigestResponse response : answer.responses()) {
             digest |= response instanceof DigestResponse.Differs || response instanceof DigestResponse.Sketched;
-            payloads += response instanceof DigestResponse.Lacking lacking
-                    ? lacking.delta().entryCount()
-                    : 0;
-            payloads += response instanceof DigestResponse.Found found
-                    ? found.delta().entryCount()
-                    : 0;
         }
         digestBytes += digest ? size : 0;
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class LedgerTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(ints = {3, 6, 40})
+    @ValueSource(ints = {3, 6, 30, 40})
     void stalenessCopiesAndHeapAreAsRecorded(int nodes) throws IOException {
         assertCostsAsRecorded(nodes, eventsAmong(nodes), List.of(Cuts.BREAKING));
     }
@@ -62,6 +63,22 @@ class LedgerTest {
                 Event.ACK_TWO,
                 Event.ALL_SUBSCRIBE);
         assertCostsAsRecorded(50, events, List.of(Cuts.BREAKING));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 30, 90})
+    void recordedWritesCrossZonesAtMostTwoAndAHalfTimesAndFewAreLate(int nodes) throws IOException {
+        List<List<String>> rows = Files.readAllLines(RECORDED).stream()
+                .map(line -> List.of(line.trim().split(" +", -1)))
+                .toList();
+        int column = rows.get(0).indexOf(String.valueOf(nodes));
+        Function<String, List<Double>> figures = name -> rows.stream()
+                .filter(row -> row.get(3).equals(name))
+                .map(row -> Double.valueOf(row.get(column)))
+                .toList();
+
+        assertThat(figures.apply("copies-between-zones")).hasSize(2).allMatch(copies -> copies <= 2.5);
+        assertThat(figures.apply("percent-late")).hasSize(1).allMatch(percent -> percent <= 5);
     }
 
     /** Among fewer nodes, nearly every node is connected to some neighbour of each lost member. */
