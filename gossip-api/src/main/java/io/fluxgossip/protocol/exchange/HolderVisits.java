@@ -83,11 +83,11 @@ final class HolderVisits {
         List<Visits> due = new ArrayList<>();
         for (OpenTopic topic : topics) {
             Visits visits = byTopic.computeIfAbsent(topic.name(), name -> new Visits(topic));
-            if (regularPeer != null && topic.holders().isExpectedToHold(regularPeer) && !topic.hasTopology()) {
+            if (regularPeer != null && isServedBy(regularPeer, topic)) {
                 visits.roundsWithoutHolder = 0;
             } else if (!topic.partners().isEmpty()) {
                 visits.roundsWithoutHolder++;
-                if (visits.roundsWithoutHolder >= QUIET_ROUNDS || isEager(visits)) {
+                if ((visits.roundsWithoutHolder >= QUIET_ROUNDS && !topic.hasTopology()) || isEager(visits)) {
                     due.add(visits);
                 }
             }
@@ -104,6 +104,13 @@ final class HolderVisits {
         }
         addDetours(topics, plan);
         return plan;
+    }
+
+    /** Returns whether the regular exchange with a peer replaces the visit of a topic. */
+    private static boolean isServedBy(NodeId peer, OpenTopic topic) {
+        return topic.hasTopology()
+                ? topic.partners().contains(peer)
+                : topic.holders().isExpectedToHold(peer);
     }
 
     private boolean hasRoom(SetMultimap<NodeId, OpenTopic> plan, NodeId peer) {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The exchange has a request for each topic, or one hash over several topics, the <i>summary</i>. If the peer's
  * summary differs, a second exchange has a request for each topic that may differ. The built-in topic of modes belongs
- * to every round. {@link HolderVisits} adds exchanges for the topics that the peer lacks, and replaces the
- * requests for topics with a topology.
+ * to every round. {@link HolderVisits} adds exchanges for the topics that the peer lacks, or in whose
+ * topology it is no neighbour.
  */
 public final class Rounds {
 
@@ -249,13 +249,9 @@ public final class Rounds {
         }
     }
 
-    /**
-     * Adds the request for a topic, if the peer has the right to read it. A topic with a topology is requested only
-     * until the peer has said whether it holds it, since all nodes must draw their graphs over the same holders.
-     */
+    /** Adds the request for a topic, if the peer has the right to read it, and the topology does not exclude it. */
     private void add(PeerSync sync, OpenTopic topic) {
-        if (!topic.mayRead(sync.peer())
-                || (topic.hasTopology() && topic.holders().holds(sync.peer()))) {
+        if (!topic.mayRead(sync.peer()) || isOffTheGraph(sync.peer(), topic)) {
             return;
         }
         if (DigestForms.sendsWholeState(topic) && !context.isObserver()) {
@@ -272,6 +268,13 @@ public final class Rounds {
             filterBytesLeft -= filter.bits().size();
         }
         requests.add(filterBytesLeft < 0 ? topic.compareRequestForDigest() : request);
+    }
+
+    /** A peer is asked until it has said that it holds the topic, since all must draw the graph over the same nodes. */
+    private static boolean isOffTheGraph(NodeId peer, OpenTopic topic) {
+        return topic.hasTopology()
+                && topic.holders().holds(peer)
+                && !topic.partners().contains(peer);
     }
 
     private void transferWholeState(PeerSync sync, OpenTopic topic) {
