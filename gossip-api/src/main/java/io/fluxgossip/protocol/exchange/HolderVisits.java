@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Otherwise it makes one after {@value #QUIET_ROUNDS} rounds without a holder, which repairs what is left.
  *
  * <p>The graph of a topology may be broken, by its definition or by a member that is full or unreachable. So a topic
- * with a topology sometimes makes a <i>detour</i>: it also visits a random holder.
+ * with a topology repairs what is left by a <i>detour</i> instead: a rare visit to a random holder.
  */
 final class HolderVisits {
 
