@@ -3,6 +3,7 @@ package io.fluxgossip.compatibility.mixed;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.SetTopic;
@@ -11,6 +12,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Topology;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -44,13 +46,19 @@ public final class LibraryMember implements Member {
      *
      * @param seeds names of other nodes
      * @param isSync whether the plain topic pushes updates
+     * @param isPlaced whether the node has a zone, and its counters and sets a topology. No baseline can have them
      */
-    public LibraryMember(String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync) {
-        node = start(NodeSpec.of("mixed", name), name, seeds, wire, time, randomSeed);
+    public LibraryMember(
+            String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync, Boolean isPlaced) {
+        NodeSpec settings = NodeSpec.of("mixed", name);
+        node = start(
+                isPlaced ? settings.zone("zone" + name.hashCode() % 2) : settings, name, seeds, wire, time, randomSeed);
         Mode mode = isSync ? Mode.sync() : Mode.async(Duration.ofMillis(300));
         plain = node.topic(TopicSpec.of("plain", Codec.utf8(), Codec.utf8()).mode(mode));
-        counters = node.topic(TopicSpec.counter("counters", Codec.utf8()));
-        tags = node.topic(TopicSpec.set("tags", Codec.utf8(), Codec.utf8()));
+        MergingSpec<CounterTopic<String>> ofCounters = TopicSpec.counter("counters", Codec.utf8());
+        MergingSpec<SetTopic<String, String>> ofTags = TopicSpec.set("tags", Codec.utf8(), Codec.utf8());
+        counters = node.topic(isPlaced ? ofCounters.topology(Topology.line()).mode(mode) : ofCounters);
+        tags = node.topic(isPlaced ? ofTags.topology(Topology.star()) : ofTags);
         carts = node.topic(TopicSpec.siblings("carts", Codec.utf8(), Codec.utf8()));
         events = EventMember.isSupported() ? new EventMember(node) : null;
     }

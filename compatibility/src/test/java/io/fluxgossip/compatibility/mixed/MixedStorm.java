@@ -133,7 +133,7 @@ final class MixedStorm {
         List<String> seeds =
                 runs.keySet().stream().filter(other -> !other.equals(name)).toList();
         VersionLoader version = isReleased ? baselines.get(random.nextInt(baselines.size())) : today;
-        Member member = version.start(name, seeds, wire, time, random.nextLong(), isSync);
+        Member member = version.start(name, seeds, wire, time, random.nextLong(), isSync, !isReleased && seed % 3 == 0);
         runs.put(name, new NodeRun(member, isReleased, nextRunNumber++));
     }
 

@@ -198,6 +198,33 @@ class NewFeaturesAmongBaselinesTest {
     }
 
     @Test
+    void noWriteIsLateWhileNodesWithZonesReplaceABaseline() {
+        for (VersionLoader version : versions) {
+            try (Cluster cluster = new Cluster(1, List.of(version, version))) {
+                List<Topic<String, String>> topics = new ArrayList<>();
+                for (int step = 0; step < 8; step++) {
+                    String zone = "zone" + step % 3;
+                    if (step < 6) {
+                        topics.add(cluster.start(spec -> spec.zone(zone))
+                                .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8())));
+                        cluster.time.advanceTimeBy(ofSeconds(5));
+                    } else {
+                        cluster.old.remove(0).leave();
+                    }
+                    for (int i = 0; i < 12; i++) {
+                        String key = step + "/" + i;
+                        topics.get(i % topics.size()).put(key, "v").subscribe();
+                        cluster.time.advanceTimeBy(ofMillis(200));
+
+                        assertThat(topics).allMatch(topic -> topic.containsKey(key));
+                        assertThat(cluster.old).allMatch(node -> node.values().containsKey(key));
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     void strictNodeBesideEachBaselineIsReadyOnlyIfItCanReadTheTopic() {
         for (VersionLoader version : versions) {
             try (Cluster cluster = new Cluster(1, List.of(version))) {

@@ -71,8 +71,16 @@ final class VersionLoader extends URLClassLoader {
     }
 
     /** See {@link LibraryMember}. */
-    Member start(String name, List<String> seeds, Wire wire, Scheduler time, long randomSeed, boolean isSync) {
-        return (Member) create(LibraryMember.class, name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync);
+    Member start(
+            String name,
+            List<String> seeds,
+            Wire wire,
+            Scheduler time,
+            long randomSeed,
+            boolean isSync,
+            boolean isPlaced) {
+        return (Member) create(
+                LibraryMember.class, name, seeds.toArray(String[]::new), wire, time, randomSeed, isSync, isPlaced);
     }
 
     /** See {@link LibraryTopicNode}. */

@@ -55,7 +55,13 @@ enum Feature {
     /** 18 members or more with {@code maxLinks} 8, the smallest cluster that follows the rules of large ones. */
     LARGE_CLUSTER(3),
     /** Lines of limited bandwidth, bursts that fill them, and sources that stall or crash in a transfer. */
-    THIN_LINES(30);
+    THIN_LINES(30),
+    /** Members are in two or three zones, and sometimes one has none. */
+    ZONES(35),
+    /** Some topics have a topology. */
+    TOPOLOGIES(25),
+    /** Some members may only read one topic, or not even that. */
+    RIGHTS(20);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

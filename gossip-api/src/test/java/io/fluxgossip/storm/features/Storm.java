@@ -107,6 +107,9 @@ final class Storm {
         if (world.plan.has(Feature.THIN_LINES) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new BurstChecker(world));
         }
+        if ((world.plan.has(Feature.ZONES) || world.plan.has(Feature.RIGHTS)) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new FeedChecker(world));
+        }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));
         }

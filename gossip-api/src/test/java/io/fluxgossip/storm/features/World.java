@@ -14,7 +14,9 @@ import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Reconciliation;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.model.Topology;
 import io.fluxgossip.storm.features.Step.Action;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -27,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -213,13 +216,22 @@ final class World implements AutoCloseable {
         if (instance.isObserver()) {
             return spec.tombstoneTtl(ofSeconds(2)).maxTombstones(1).mode(mode(plan.choose("observer", 60)));
         }
-        S common = spec.tombstoneTtl(ofMillis(plan.retention()));
+        S retained = spec.tombstoneTtl(ofMillis(plan.retention()));
+        S common = topologyOf(spec.name()).map(retained::topology).orElse(retained);
         List<Reconciliation> methods = List.of(
                 Reconciliation.auto(), Reconciliation.handshake(), Reconciliation.sketch(), Reconciliation.perPeer());
         return plan.has(Feature.MODES)
                 ? common.mode(mode(plan.choose("mode " + spec.name(), 60)))
                         .reconciliation(methods.get(plan.choose("reconciliation " + spec.name(), 6) % 4))
                 : common;
+    }
+
+    Optional<Topology> topologyOf(String topic) {
+        List<Topology> graphs = List.of(Topology.line(), Topology.ring(), Topology.star(), Topology.tree(2));
+        int drawn = plan.choose("topology " + topic, graphs.size() + 2);
+        return plan.has(Feature.TOPOLOGIES) && drawn < graphs.size()
+                ? Optional.of(graphs.get(drawn))
+                : Optional.empty();
     }
 
     static Mode mode(int variant) {
@@ -327,6 +339,12 @@ final class World implements AutoCloseable {
                         ? new FaultyStorage(
                                 disk(number), () -> diskStates.get(number) == Disk.FAULTY, plan.seed() + starts)
                         : disk(number));
+        if (plan.has(Feature.ZONES) && plan.choose("without zone", 4 * plan.members()) != number) {
+            spec = spec.zone("zone" + number % (2 + plan.choose("zones", 2)));
+        }
+        if (plan.has(Feature.RIGHTS)) {
+            spec = spec.rights(Rights.ALL.with(FeedChecker.NAME, (node, topic) -> FeedChecker.accessOf(node, plan)));
+        }
         if (plan.has(Feature.FEW_LINKS)) {
             spec = spec.maxLinks(1 + plan.choose("links", 3));
         }
