@@ -248,6 +248,27 @@ class ZonesTest {
     }
 
     @Test
+    void writeThatARelayHasReceivedByAnExchangeIsStillPassedOn() {
+        Mode window = Mode.sync(ofSeconds(2)).repairEvery(ofSeconds(600));
+        start(3, name -> SPEC.mode(window), node -> node);
+        on("a0").put("first", "1").subscribe();
+        cluster.advance(ofSeconds(60));
+        String relay = relays.keySet().iterator().next();
+        on("a0").put("second", "1").subscribe();
+        cluster.advance(ofMillis(1_500));
+
+        // The check is an exchange of the writer with its relay alone.
+        on("a0").staleAfter(ofSeconds(600), Ack.members(member -> member.name().equals(relay)))
+                .next()
+                .subscribe();
+        cluster.advance(PROMPT);
+        assertThat(on(relay).containsKey("second")).isTrue();
+        cluster.advance(ofMillis(500));
+
+        assertThat(topics.values()).allMatch(topic -> topic.containsKey("second"));
+    }
+
+    @Test
     void switchFromAsyncModeSendsAHeldBackWriteIntoEachZone() {
         start(4, name -> SPEC.mode(Mode.async(ofSeconds(600))), node -> node);
         on("b2").put("held back", "1").subscribe();

@@ -168,6 +168,11 @@ final class ByClusterSize extends Strategy {
     }
 
     @Override
+    void relayDuplicates(List<Run> duplicates) {
+        byZone.relayDuplicates(duplicates);
+    }
+
+    @Override
     Optional<String> obstacleToZones() {
         return Optional.ofNullable(byZone.zones().obstacle());
     }

@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -187,11 +188,24 @@ final class ByZone extends Strategy {
         if (source.way() == RunSource.Way.PUSHED || isNear(source.peer())) {
             return;
         }
+        if (source.isCatchUp()) {
+            zones().near().forEach(peer -> targets.offer(peer, topic, origin, oldWatermark));
+        } else {
+            relay(origin, oldWatermark, changes);
+        }
+    }
+
+    /** An exchange may have brought the writes to this node alone, while the writer's push was waiting. */
+    @Override
+    void relayDuplicates(List<Run> duplicates) {
+        duplicates.forEach(segment ->
+                relay(segment.origin(), segment.after(), segment.entries().size()));
+    }
+
+    private void relay(NodeId origin, long after, int changes) {
         for (NodeId peer : zones().near()) {
-            if (source.isCatchUp()) {
-                targets.offer(peer, topic, origin, oldWatermark);
-            } else if (!origin.life().equals(peer)) {
-                targets.relay(peer, topic, origin, oldWatermark, changes);
+            if (!origin.life().equals(peer)) {
+                targets.relay(peer, topic, origin, after, changes);
             }
         }
     }

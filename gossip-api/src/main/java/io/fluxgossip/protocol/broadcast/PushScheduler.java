@@ -249,11 +249,14 @@ public final class PushScheduler {
      * Handles a push that this node was asked to pass on within its zone, after it was applied. Declines with a prune
      * if that has not happened.
      *
+     * @param duplicates the segments that contained nothing new, and so have not been passed on yet
      * @param isStuck whether this node lacks some of the writes, and will not hold them soon
      */
-    public void onRelayRequest(NodeId writer, OpenTopic topic, boolean isStuck) {
+    public void onRelayRequest(NodeId writer, OpenTopic topic, List<Run> duplicates, boolean isStuck) {
         if (isStuck || !topic.mode().pushes() || !strategyOf(topic).canRelay()) {
             targets.prune(writer, topic);
+        } else {
+            strategyOf(topic).relayDuplicates(duplicates);
         }
     }
 

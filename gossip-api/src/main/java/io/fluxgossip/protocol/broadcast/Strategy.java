@@ -154,6 +154,9 @@ abstract class Strategy {
         return false;
     }
 
+    /** Passes on segments of such a push that this node has received before. */
+    void relayDuplicates(List<Run> duplicates) {}
+
     /** Returns why writes do not travel by zone, if this strategy would otherwise let them. */
     Optional<String> obstacleToZones() {
         return Optional.empty();

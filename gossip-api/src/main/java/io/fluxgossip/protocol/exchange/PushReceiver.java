@@ -69,7 +69,7 @@ public final class PushReceiver {
             pushScheduler.onDuplicates(sync.link(), topic, duplicates, hasHopCount);
             repairs.checkPending(sync, topic);
             if (push.isForRelay()) {
-                pushScheduler.onRelayRequest(peer, topic, isStuck(topic, push, sync));
+                pushScheduler.onRelayRequest(peer, topic, duplicates, isStuck(topic, push, sync));
             }
         }
     }
