@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the members that have to hold a write before {@link Topic#whenHeldBy} completes, or a state before {@link
- * Topic#converged(Ack)} emits it. Members that have failed or left do not count, unless all others have failed.
+ * Topic#converged(Ack)} emits it, and those with which {@link Topic#staleAfter} compares this node. Members that have
+ * failed or left do not count, unless all others have failed.
  */
 public final class Ack {
 

@@ -176,9 +176,9 @@ public enum GossipMeter {
             "flux.gossip.clock.ahead",
             "milliseconds",
             Type.GAUGE,
-            "How far the clock of this node is ahead of the other members, or behind them if negative; 0 if the "
-                    + "difference is small. While it is not 0, writes of this node are dated by the clocks of the other "
-                    + "members."),
+            "How far the clock of this node is ahead of the other members, or behind them if negative; 0 if the"
+                + " difference is small. While it is not 0, writes of this node are dated by the clocks of the other "
+                + "members."),
     JOURNAL_BYTES(
             "flux.gossip.journal.bytes",
             "bytes",
@@ -202,6 +202,14 @@ public enum GossipMeter {
      * constant of this enum, since a new one would break a {@code switch} over all of them.
      */
     public static final String BEHIND = "flux.gossip.behind";
+
+    /**
+     * Name of the gauge for the age that {@link ReadableTopic#staleAfter} compares with its limit, in milliseconds, by
+     * topic. It is registered for the first subscriber, and is 0 while there is none.
+     *
+     * @since 0.1.0
+     */
+    public static final String STALENESS = "flux.gossip.staleness";
 
     /**
      * Name of the gauge for {@link GossipNode#runningWork}, with the tag {@code name}.

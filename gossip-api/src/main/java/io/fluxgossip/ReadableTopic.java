@@ -1,5 +1,6 @@
 package io.fluxgossip;
 
+import java.time.Duration;
 import reactor.core.publisher.Flux;
 
 /**
@@ -33,5 +34,33 @@ public interface ReadableTopic<K, V> extends TopicView<K, V>, ReplicatedTopic {
     @Override
     default View<K, V> convergedView(Ack who) {
         return TopicView.super.convergedView(who);
+    }
+
+    /**
+     * Emits {@code true} while this node may lack a write that the members held longer ago than a limit, and {@code
+     * false} otherwise. Use it to mark prices as outdated, or to stop trusting a list of revoked tokens.
+     *
+     * <pre>{@code
+     * prices.staleAfter(Duration.ofSeconds(30), Ack.holders()).subscribe(banner::setVisible);
+     * }</pre>
+     *
+     * <p>While the stream has a subscriber, this node checks four times within the limit that it holds all that the
+     * members held when the check began, or newer writes, apart from values that have expired or lost their owner. The
+     * copy is stale while the last successful check began longer ago than the limit, on this node's monotonic clock.
+     * Whether the members hold the writes of this node does not matter.
+     *
+     * <p>The first element is {@code false} after the first successful check, or {@code true} if there has been none
+     * within the limit. Then the stream emits changes, and it completes when the topic is closed. A stale topic is
+     * named in the log and among the reasons of {@link GossipNode#health}, whose state stays as it is.
+     *
+     * @param limit 1 ms or more. Choose it well above the delay of the mode plus the time to detect a failure, since a
+     *     check waits for a crashed member until that has failed; 30 s suits the defaults
+     * @param who {@link Ack#holders()} notices that this node is cut off alone. {@code Ack.of(3)} also notices that two
+     *     of five nodes are. The survivor of two instances cannot tell a crash from being cut off, so it is stale until
+     *     a member returns, unless the {@code Ack} is {@link Ack#orAlone()}
+     * @since 0.1.0
+     */
+    default Flux<Boolean> staleAfter(Duration limit, Ack who) {
+        return Flux.error(new UnsupportedOperationException(getClass() + " does not implement staleAfter"));
     }
 }

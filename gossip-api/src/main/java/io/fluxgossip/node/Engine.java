@@ -133,7 +133,8 @@ public final class Engine implements Transport.Host {
                 waits,
                 connections,
                 new ViewEngine(loop),
-                logBudget);
+                logBudget,
+                healthMonitor);
         this.survey = new TopicSurvey(loop, connections, members, joining);
         TopicChecks checks = new TopicChecks(loop, core, healthMonitor, members, survey, settings.isStrict());
         this.topics = new LocalTopics(

@@ -9,6 +9,7 @@ import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.loop.RefusalLog;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.node.topic.StalenessFeed;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Counters;
 import io.fluxgossip.transport.Transport;
@@ -40,6 +41,9 @@ final class Meters implements Transport.Traffic {
     private static final String BEHIND =
             "Age of the oldest change that members have not confirmed, while converged or agreement has"
                     + " a subscriber; by topic.";
+    private static final String STALENESS =
+            "Time since the last successful check of staleAfter began, while that has a subscriber; by topic.";
+
     private static final String WORK_RUNNING =
             "Rows of a singleton or of shards whose work runs on this node; by name.";
 
@@ -126,6 +130,16 @@ final class Meters implements Transport.Traffic {
         registerGauge(GossipMeter.JOURNAL_BYTES, ofTopic, journal, JournalWriter::bytes);
         registerGauge(GossipMeter.JOURNAL_LAG, ofTopic, journal, JournalWriter::lagMillis);
         journal.setAppendTimer(registerTimer(GossipMeter.JOURNAL_PIECES, topic));
+    }
+
+    void register(String topic, StalenessFeed feed) {
+        registerGauge(
+                GossipMeter.STALENESS,
+                "milliseconds",
+                STALENESS,
+                tags.and("topic", topic),
+                feed,
+                StalenessFeed::ageMillis);
     }
 
     /** Registers the gauge of a singleton or of shards. */

@@ -5,6 +5,7 @@ import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.connection.Connections;
+import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
@@ -23,6 +24,7 @@ import io.fluxgossip.node.topic.KeyedTopic;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.OwnershipGuard;
 import io.fluxgossip.node.topic.PropagationTimers;
+import io.fluxgossip.node.topic.StalenessFeed;
 import io.fluxgossip.node.topic.ValueTopic;
 import io.fluxgossip.node.topic.WriteReceipts;
 import io.fluxgossip.node.view.ViewEngine;
@@ -51,6 +53,7 @@ final class TopicFactory {
     private final Connections connections;
     private final ViewEngine viewEngine;
     private final LogBudget logBudget;
+    private final HealthMonitor health;
 
     TopicFactory(
             Loop loop,
@@ -63,7 +66,8 @@ final class TopicFactory {
             Waits waits,
             Connections connections,
             ViewEngine viewEngine,
-            LogBudget logBudget) {
+            LogBudget logBudget,
+            HealthMonitor health) {
         this.loop = loop;
         this.core = core;
         this.pipeline = pipeline;
@@ -75,6 +79,7 @@ final class TopicFactory {
         this.connections = connections;
         this.viewEngine = viewEngine;
         this.logBudget = logBudget;
+        this.health = health;
     }
 
     /**
@@ -118,7 +123,15 @@ final class TopicFactory {
         if (replica.holdsEvents()) {
             return new EventLogTopic<>(parts);
         }
-        KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers);
+        StalenessFeed staleness = new StalenessFeed(
+                loop,
+                waits,
+                members,
+                health,
+                receipts.quorums(),
+                spec.name(),
+                feed -> meters.register(spec.name(), feed));
+        KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
         MergedTopic merged = MergedTopics.createMergedState(spec, replica, loop, settings, members, foreign);
         return merged != null
                 ? new CellTopic<>(parts, services, merged)

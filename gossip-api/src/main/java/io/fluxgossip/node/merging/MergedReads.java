@@ -8,6 +8,7 @@ import io.fluxgossip.View;
 import io.fluxgossip.Watch;
 import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.CellTopic;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +89,11 @@ public interface MergedReads<K, V> extends ReadableTopic<K, V>, TopicDelegate {
     @Override
     default Flux<Snapshot<K, V>> converged(Ack who) {
         return topic().converged(who);
+    }
+
+    @Override
+    default Flux<Boolean> staleAfter(Duration limit, Ack who) {
+        return topic().staleAfter(limit, who);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.Store;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
 
     final ChangeStreams<K, V> streams;
     private final WholeTopicReader<K, V> wholeTopic;
+    private final StalenessFeed staleness;
     private final @Nullable PropagationTimers propagationTimers;
 
     /**
@@ -42,7 +44,10 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
      * @param propagationTimers measures how long writes take to reach other nodes; null without a meter registry
      */
     public record Services(
-            ViewEngine views, LogBudget logBudget, @Nullable PropagationTimers propagationTimers) {}
+            ViewEngine views,
+            LogBudget logBudget,
+            @Nullable PropagationTimers propagationTimers,
+            StalenessFeed staleness) {}
 
     /** @param merged the merged values; null if readers see the replica itself */
     KeyedTopic(Parts<K, V> parts, Services services, @Nullable Store merged) {
@@ -52,6 +57,7 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
     private KeyedTopic(Parts<K, V> parts, Services services, @Nullable Store merged, @Nullable LoadingStore loading) {
         super(parts, merged != null ? merged : Objects.requireNonNullElse(loading, parts.replica()));
         this.propagationTimers = services.propagationTimers;
+        this.staleness = services.staleness;
         this.streams = new ChangeStreams<>(store, codec, services.logBudget, inlet::runAfterCalls);
         this.wholeTopic = new WholeTopicReader<>(
                 loop,
@@ -121,6 +127,11 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
     }
 
     @Override
+    public Flux<Boolean> staleAfter(Duration limit, Ack who) {
+        return staleness.staleAfter(limit, who);
+    }
+
+    @Override
     public View<K, V> view() {
         return wholeTopic.view();
     }
@@ -177,6 +188,7 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
     public void completeStreams() {
         streams.completeStreams();
         wholeTopic.completeStreams();
+        staleness.completeStreams();
         super.completeStreams();
     }
 

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -73,20 +74,37 @@ public final class Quorums {
      * @param exchangeInterval determines when the log names the members that are late; null for no such warning
      */
     Mono<Void> awaitQuorum(Inquiry inquiry, Ack ack, @Nullable Duration exchangeInterval) {
-        AckParts condition = Access.parts(ack, AckParts.class);
         long warningMillis = exchangeInterval == null
                 ? Goal.NEVER_LATE
                 : Math.max(MIN_WARNING_DELAY_MILLIS, WARNING_DELAY_INTERVALS * exchangeInterval.toMillis());
+        return awaitWithSameSelection(ack, (quorum, selected) -> {
+            long startMillis = loop.now();
+            return waits.follow(
+                            Goal.state(topic, inquiry, quorum, selected).lateAfter(warningMillis), inlet::afterOpening)
+                    .doOnNext(progress -> warnIfLate(progress, inquiry, ack, startMillis));
+        });
+    }
+
+    /** Completes on a thread for subscribers when {@link Goal#freshness} is met. */
+    Mono<Void> awaitFreshness(Ack ack, long sinceMillis, long patienceMillis) {
+        return awaitWithSameSelection(
+                ack,
+                (quorum, selected) -> waits.follow(
+                        Goal.freshness(topic, quorum, selected, sinceMillis, patienceMillis), inlet::afterOpening));
+    }
+
+    /** Follows the progress toward a goal for the members that an {@link Ack} selects. */
+    private interface Pursuit {
+        Flux<Effect.Progress> begin(Quorum quorum, @Nullable Set<NodeId> selected);
+    }
+
+    private Mono<Void> awaitWithSameSelection(Ack ack, Pursuit pursuit) {
+        AckParts condition = Access.parts(ack, AckParts.class);
         return Mono.defer(() -> {
-                    long startMillis = loop.now();
                     Set<NodeId> selected = condition.select(members.eligible());
                     Predicate<Object> hasSelectionChanged =
                             signal -> !Objects.equals(selected, condition.select(members.eligible()));
-                    Mono<Effect.Progress> met = waits.follow(
-                                    Goal.state(topic, inquiry, condition.quorum(), selected)
-                                            .lateAfter(warningMillis),
-                                    inlet::afterOpening)
-                            .doOnNext(progress -> warnIfLate(progress, inquiry, ack, startMillis))
+                    Mono<Effect.Progress> met = pursuit.begin(condition.quorum(), selected)
                             .filter(progress -> progress.status() == WaitStatus.MET)
                             .next()
                             .doOnNext(progress -> warnIfMajorityIsUnsafe(

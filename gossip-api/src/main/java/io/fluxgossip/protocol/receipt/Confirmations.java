@@ -38,6 +38,8 @@ import java.util.function.BiConsumer;
  * leave       Handover    ─┘
  * </pre>
  *
+ * <p>A check of {@code staleAfter} is a {@link StateQuorum} whose poll is a {@link DigestPoll}.
+ *
  * <p>Machines only run at the end of an input, so no part is called while it is in the middle of a change.
  */
 public final class Confirmations {
@@ -147,7 +149,11 @@ public final class Confirmations {
     /** Passes on what the answer to an exchange of this node shows of the peer's topics. */
     public void onAnswerReceived(NodeId peer, long sentMillis, List<DigestRequest> requests, Message.Answer answer) {
         if (!waits.isEmpty()) {
-            PeerState.byTopic(sentMillis, requests, answer).forEach((topic, state) -> onPeerState(peer, topic, state));
+            PeerState.byTopic(sentMillis, requests, answer).forEach((topic, state) -> {
+                onPeerState(peer, topic, state);
+                Optional.ofNullable(machines.findWaits(topic))
+                        .ifPresent(waiting -> waiting.digestPolls.forEach(poll -> poll.onAnswer(peer, state)));
+            });
         }
     }
 

@@ -41,6 +41,20 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
         return new Goal(topic, (machines, wait, open) -> machines.stateQuorum(wait, open, direction, quorum, selected));
     }
 
+    /**
+     * This node holds what a quorum of the selected members has held at some time since {@code sinceMillis}. Null
+     * selects all.
+     *
+     * @param patienceMillis the time after which keys are compared with members whose digests have proven nothing
+     */
+    public static Goal freshness(
+            String topic, Quorum quorum, @Nullable Set<NodeId> selected, long sinceMillis, long patienceMillis) {
+        return new Goal(
+                topic,
+                (machines, wait, open) ->
+                        machines.freshness(wait, open, quorum, selected, sinceMillis, patienceMillis));
+    }
+
     /** This node holds what the other holders hold. They are asked only after {@code askAfterMillis}. */
     public static Goal readiness(String topic, long askAfterMillis) {
         return new Goal(topic, (machines, wait, open) -> machines.readiness(wait, open, askAfterMillis));

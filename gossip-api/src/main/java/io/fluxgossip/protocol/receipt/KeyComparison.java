@@ -46,7 +46,7 @@ final class KeyComparison {
     private static final int KEYS_PER_RANGE = 16;
 
     /** Average number of keys in a page; it bounds the work of one input. */
-    private static final int KEYS_PER_PAGE = KEYS_PER_RANGE * KeyRanges.MAX_RANGES;
+    static final int KEYS_PER_PAGE = KEYS_PER_RANGE * KeyRanges.MAX_RANGES;
 
     /** Size of a list of writes that fits into a message of every transport; see {@link Hello#ENVELOPE_BYTES}. */
     private static final int MIN_LIST_BYTES = 2_048;

@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.HashMap;
@@ -109,7 +110,52 @@ final class Machines {
             Wait wait, TopicWaits topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
         Tally tally = tally(wait, topic, quorum, states.poll(topic, direction, wait.wake));
         return new StateQuorum(
-                wait, topic, selected, context, roster, tally, states.collection(topic, direction, wait.wake));
+                wait,
+                topic,
+                selected,
+                context,
+                roster,
+                tally,
+                states.collection(topic, direction, wait.wake),
+                /* mayCollect= */ true);
+    }
+
+    /**
+     * A digest needs a connection, while keys are also compared through relays and collectors. So a large cluster uses
+     * keys for the members without a connection, unless that would mean passes over a large and busy topic.
+     */
+    StateQuorum freshness(
+            Wait wait,
+            TopicWaits topic,
+            Quorum quorum,
+            @Nullable Set<NodeId> selected,
+            long sinceMillis,
+            long patienceMillis) {
+        List<NodeId> present = roster.present().all();
+        boolean usesKeys = !links.canKeep(present.size())
+                && !present.stream().filter(roster::isAlive).allMatch(links::isConnected)
+                && areKeysCheapToCompare(topic.open);
+        DigestPoll.Terms terms =
+                new DigestPoll.Terms(sinceMillis, patienceMillis, member -> usesKeys && !links.isConnected(member));
+        Poll poll = new DigestPoll(context, agenda, topic, states, transfer, terms, wait.wake);
+        return new StateQuorum(
+                wait,
+                topic,
+                selected,
+                context,
+                roster,
+                tally(wait, topic, quorum, poll),
+                states.collection(topic, Inquiry.WE_HOLD_MEMBERS, wait.wake),
+                /* mayCollect= */ usesKeys);
+    }
+
+    /** That takes one round trip if the keys fit into a page, or if all members hold the last write. */
+    private boolean areKeysCheapToCompare(OpenTopic topic) {
+        Replica replica = topic.replica();
+        long quietMillis = context.wallMillis() - (replica.lastTimestamp() >> Version.COUNTER_BITS);
+        return !replica.hasRefusedWrites()
+                && (replica.entryCount() <= KeyComparison.KEYS_PER_PAGE
+                        || quietMillis > Collector.patienceMillis(topic));
     }
 
     private Tally tally(Wait wait, TopicWaits topic, Quorum quorum, Poll poll) {

@@ -45,6 +45,11 @@ public record Quorum(IntUnaryOperator needed, boolean countsSelf, boolean holder
         return Collections.frequency(others, Receipt.NOT_OPEN) + (gone == others.size() ? 0 : gone);
     }
 
+    /** Returns whether a node that is cut off from all other members can meet this quorum. */
+    public boolean isMetAlone() {
+        return orAlone || neededOf(1) == 0;
+    }
+
     /** Whether a member that gives this answer counts. */
     public boolean countsWith(Receipt answer) {
         return !holdersOnly || answer != Receipt.NOT_OPEN;

@@ -46,6 +46,7 @@ final class StateQuorum implements Wait.Machine {
     private final Poll poll;
     private final StateInquiries.StatePoll collection;
     private final Tally tally;
+    private final boolean mayCollect;
 
     private Phase phase = Phase.JOINING;
     private @Nullable NodeId collector;
@@ -59,7 +60,9 @@ final class StateQuorum implements Wait.Machine {
             CoreContext context,
             Roster roster,
             Tally tally,
-            StateInquiries.StatePoll collection) {
+            StateInquiries.StatePoll collection,
+            boolean mayCollect) {
+        this.mayCollect = mayCollect;
         this.wait = wait;
         this.topic = topic;
         this.selected = selected;
@@ -80,7 +83,7 @@ final class StateQuorum implements Wait.Machine {
         if (phase == Phase.JOINING) {
             int few = Math.min(Tally.FEW_MEMBERS, context.config().maxLinks());
             boolean needsMany = Math.min(members.size(), quorum.neededOf(members.size())) > few;
-            phase = needsMany && !topic.open.replica().holdsEvents() ? Phase.COLLECTING : Phase.ASKING;
+            phase = needsMany && mayCollect && !topic.open.replica().holdsEvents() ? Phase.COLLECTING : Phase.ASKING;
         }
         if (phase == Phase.COLLECTING && collect()) {
             collection.close();

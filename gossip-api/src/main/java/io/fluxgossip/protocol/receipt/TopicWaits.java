@@ -20,6 +20,9 @@ final class TopicWaits {
     /** Are passed the states of peers that exchanges show. */
     final Set<PeerState.Listener> listeners = new LinkedHashSet<>();
 
+    /** Are passed the answers to the exchanges of this node. */
+    final Set<DigestPoll> digestPolls = new LinkedHashSet<>();
+
     final CollectorChoice collectors;
 
     private final Agenda.Task check;

@@ -1,0 +1,449 @@
+package io.fluxgossip.topics;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
+import io.fluxgossip.GossipMeter;
+import io.fluxgossip.Health;
+import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+
+/** A node is stale within the limit when it lacks old writes, and not otherwise. */
+class StaleAfterTest {
+
+    private static final TopicSpec<String, String> SPEC = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+    private static final Duration LIMIT = ofSeconds(30);
+    private static final Duration JUST_OVER_LIMIT = LIMIT.plusMillis(10);
+
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+    private List<Topic<String, String>> topics = List.of();
+    private int writes;
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void start(int nodes, IntFunction<TopicSpec<String, String>> specs) {
+        cluster.close();
+        cluster = SimulatedCluster.of(nodes, 1, node -> node.meters(meters)).latency(ofMillis(1));
+        topics = IntStream.rangeClosed(1, nodes)
+                .mapToObj(number -> cluster.node("n" + number).topic(specs.apply(number)))
+                .toList();
+        cluster.advance(ofSeconds(5));
+    }
+
+    private void start(int nodes) {
+        start(nodes, number -> SPEC);
+    }
+
+    private static List<Boolean> watch(ReadableTopic<?, ?> topic, Ack who) {
+        List<Boolean> elements = new ArrayList<>();
+        topic.staleAfter(LIMIT, who).subscribe(elements::add);
+        return elements;
+    }
+
+    private List<List<Boolean>> watchAll(Ack who) {
+        return topics.stream().map(topic -> watch(topic, who)).toList();
+    }
+
+    /** The first node writes ten times a second. */
+    private void write(Duration time, int keys) {
+        for (long left = time.toMillis(); left > 0; left -= 100) {
+            topics.get(0).put("key" + writes % keys, "value" + writes++).subscribe();
+            cluster.advance(ofMillis(Math.min(left, 100)));
+        }
+    }
+
+    private void write(Duration time) {
+        write(time, 50);
+    }
+
+    private long messages() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> cluster.counts(node.id().name()).messages())
+                .sum();
+    }
+
+    private double age() {
+        return meters.get(GossipMeter.STALENESS).tag("node", "n1").gauge().value();
+    }
+
+    // Stale
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeThatIsCutOffIsStaleWithinTheLimitAndFreshAfterTheHealing(boolean isSilent) {
+        start(3);
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+        write(ofSeconds(15));
+
+        if (isSilent) {
+            cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
+        } else {
+            cluster.cut(List.of("n3"), List.of("n1", "n2"));
+        }
+        write(JUST_OVER_LIMIT);
+        assertThat(stale).containsExactly(List.of(false), List.of(false), List.of(false, true));
+
+        write(ofMinutes(2));
+        cluster.heal();
+        cluster.runUntil(() -> stale.get(2).size() > 2);
+        assertThat(topics.get(2).snapshot()).isEqualTo(topics.get(0).snapshot());
+        write(ofMinutes(1));
+        assertThat(stale).containsExactly(List.of(false), List.of(false), List.of(false, true, false));
+    }
+
+    @Test
+    void minorityIsStaleWithAQuorumButNotWithTheHolders() {
+        start(5);
+        List<List<Boolean>> byQuorum = watchAll(Ack.of(3));
+        List<List<Boolean>> byHolders = watchAll(Ack.holders());
+        write(ofSeconds(5));
+
+        cluster.partition("n4", "n5");
+        write(JUST_OVER_LIMIT);
+
+        assertThat(byQuorum.subList(0, 3)).containsOnly(List.of(false));
+        assertThat(byQuorum.subList(3, 5)).containsOnly(List.of(false, true));
+        assertThat(byHolders).containsOnly(List.of(false));
+        cluster.heal();
+        write(ofMinutes(1));
+        assertThat(byQuorum.subList(3, 5)).containsOnly(List.of(false, true, false));
+    }
+
+    @Test
+    void nodeIsStaleAtOnceAfterALongerPause() {
+        start(5);
+        List<List<Boolean>> stale = watchAll(Ack.of(3));
+        write(ofSeconds(5));
+
+        cluster.pause("n5", ofSeconds(40));
+        write(ofSeconds(40).plusMillis(1));
+        assertThat(stale.get(4)).startsWith(false, true);
+
+        write(ofSeconds(20));
+        assertThat(stale.get(4)).containsExactly(false, true, false);
+        assertThat(stale.subList(0, 4)).containsOnly(List.of(false));
+    }
+
+    @Test
+    void nodeBehindAThinLineIsStaleUntilItHasCaughtUp() {
+        start(5);
+        List<List<Boolean>> stale = watchAll(Ack.of(3));
+        cluster.bandwidth("n5", 20_000).advance(ofSeconds(5));
+
+        burst(2_000);
+        cluster.advance(JUST_OVER_LIMIT);
+        assertThat(stale.get(4)).containsExactly(false, true);
+
+        cluster.runUntil(() -> stale.get(4).size() > 2);
+        assertThat(topics.get(4).size()).isEqualTo(2_000);
+        cluster.advance(ofMinutes(1));
+        assertThat(stale.get(4)).containsExactly(false, true, false);
+        assertThat(stale.subList(0, 4)).containsOnly(List.of(false));
+    }
+
+    private void burst(int keys) {
+        topics.get(0)
+                .putAll(Flux.range(0, keys).map(key -> Map.entry("key" + key, "x".repeat(1_000))))
+                .subscribe();
+    }
+
+    @Test
+    void fullNodeIsStaleUntilItHasRoomAndMakesNoOtherStale() {
+        start(3, number -> number == 3 ? SPEC.maxKeys(10) : SPEC);
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+        write(ofSeconds(5), 10);
+
+        write(ofSeconds(2), 20);
+        write(LIMIT, 20);
+        assertThat(stale.get(2)).containsExactly(false, true);
+        write(ofMinutes(3), 20);
+        assertThat(stale).containsExactly(List.of(false), List.of(false), List.of(false, true));
+
+        IntStream.range(5, 20).forEach(key -> topics.get(0).remove("key" + key).subscribe());
+        write(ofMinutes(2), 5);
+        assertThat(stale).containsExactly(List.of(false), List.of(false), List.of(false, true, false));
+    }
+
+    @Test
+    void survivorOfTwoStaysStaleAlsoAfterItHasForgottenTheOtherUnlessItMayBeAlone() {
+        start(2);
+        List<Boolean> withHolders = watch(topics.get(0), Ack.holders());
+        List<Boolean> orAlone = watch(topics.get(0), Ack.holders().orAlone());
+        cluster.advance(ofSeconds(1));
+
+        cluster.crash("n2");
+        cluster.advance(Detection.probing().forgetAfter().plusMinutes(10));
+        assertThat(withHolders).containsExactly(false, true);
+
+        cluster.restart("n2").topic(SPEC);
+        cluster.advance(ofSeconds(20));
+        assertThat(withHolders).containsExactly(false, true, false);
+        assertThat(orAlone).containsExactly(false);
+    }
+
+    @Test
+    void firstElementIsTrueAfterTheLimitIfNoCheckSucceeds() {
+        start(2);
+        List<Boolean> stale = watch(topics.get(0), Ack.of(3));
+
+        cluster.advance(LIMIT);
+        assertThat(stale).isEmpty();
+        cluster.advance(ofMillis(10));
+        assertThat(stale).containsExactly(true);
+
+        List<Boolean> later = watch(topics.get(0), Ack.of(3));
+        cluster.advance(ofMillis(1));
+        assertThat(later).containsExactly(true);
+    }
+
+    @Test
+    void mergingTopicIsStaleToo() {
+        start(3);
+        List<CounterTopic<String>> counters = cluster.topics(TopicSpec.counter("hits", Codec.utf8()));
+        List<Boolean> stale = watch(counters.get(2), Ack.holders());
+        counters.get(0).add("page", 1).subscribe();
+        cluster.advance(ofSeconds(1));
+
+        cluster.partition("n3");
+        cluster.advance(JUST_OVER_LIMIT);
+
+        assertThat(stale).containsExactly(false, true);
+    }
+
+    // No false alarm
+
+    static Stream<Arguments> healthyClusters() {
+        Mode async = Mode.async(ofSeconds(1));
+        return Stream.of(
+                Arguments.of(1, Mode.sync()),
+                Arguments.of(2, Mode.sync()),
+                Arguments.of(5, Mode.sync(ofSeconds(1))),
+                Arguments.of(5, async),
+                Arguments.of(12, async));
+    }
+
+    @ParameterizedTest
+    @MethodSource("healthyClusters")
+    void constantWritesAndARollingUpdateRaiseNoAlarm(int nodes, Mode mode) {
+        start(nodes, number -> SPEC.mode(mode));
+        List<List<Boolean>> stale = new ArrayList<>(watchAll(Ack.holders()));
+        write(ofMinutes(1));
+
+        for (int old = 2; old <= nodes; old++) {
+            stale.add(watch(cluster.add("new" + old).topic(SPEC.mode(mode)), Ack.holders()));
+            write(ofSeconds(5));
+            cluster.node("n" + old).leave().subscribe();
+            write(ofSeconds(5));
+        }
+        write(ofMinutes(1));
+
+        assertThat(stale).containsOnly(List.of(false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 4, 6, 7})
+    void crashRaisesNoAlarm(int secondsAfterACheck) {
+        start(3);
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+        write(ofSeconds(secondsAfterACheck).plusMillis(100));
+
+        cluster.pause("n3", ofHours(1));
+        write(ofMinutes(2));
+
+        assertThat(stale.subList(0, 2)).containsOnly(List.of(false));
+    }
+
+    @Test
+    void membersThatLackTheTopicOrCannotBeReachedDirectlyRaiseNoAlarm() {
+        start(3);
+        cluster.add("other");
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+
+        cluster.cut(List.of("n2"), List.of("n3"));
+        write(ofMinutes(3));
+
+        assertThat(stale).containsOnly(List.of(false));
+    }
+
+    @Test
+    void subscriberWithAShorterLimitRaisesNoAlarm() {
+        start(3);
+        topics.get(0).staleAfter(ofHours(1), Ack.holders()).subscribe();
+        cluster.advance(ofMinutes(10));
+
+        List<Boolean> stale = watch(topics.get(0), Ack.holders());
+        cluster.advance(ofMinutes(2));
+
+        assertThat(stale).containsExactly(false);
+    }
+
+    @Test
+    @Tag("slow")
+    void largeClusterRaisesNoAlarmButForTheNodeThatIsCutOff() {
+        start(40);
+        cluster.advance(ofSeconds(90));
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+        write(ofSeconds(30));
+
+        cluster.partition("n40");
+        write(ofMinutes(1));
+
+        assertThat(stale.subList(0, 39)).containsOnly(List.of(false));
+        assertThat(stale.get(39)).containsExactly(false, true);
+    }
+
+    // Reports
+
+    @Test
+    void gaugeShowsTheAgeAndHealthTheReasonWhileThereIsASubscriber() {
+        start(2);
+        Disposable subscription = topics.get(0).staleAfter(LIMIT, Ack.of(2)).subscribe();
+        cluster.advance(ofSeconds(1));
+        assertThat(age()).isEqualTo(1_000);
+
+        topics.get(1).leave().subscribe();
+        cluster.advance(ofSeconds(39));
+        assertThat(age()).isEqualTo(40_000);
+        assertThat(cluster.node("n1").currentHealth().state()).isEqualTo(Health.State.UP);
+        assertThat(cluster.node("n1").currentHealth().reasons())
+                .containsExactly(
+                        "topic 'flags' is stale: this node may lack writes that 2 members held more than 30 s ago");
+
+        subscription.dispose();
+        cluster.advance(ofMillis(1));
+        assertThat(age()).isZero();
+        assertThat(cluster.node("n1").currentHealth().reasons()).isEmpty();
+    }
+
+    @Test
+    void streamCompletesWhenTheTopicOrTheNodeIsClosed() {
+        start(3);
+        List<CompletableFuture<List<Boolean>>> streams = topics.stream()
+                .map(topic -> topic.staleAfter(LIMIT, Ack.of(9)).collectList().toFuture())
+                .toList();
+        cluster.advance(ofSeconds(31));
+
+        topics.get(0).leave().subscribe();
+        cluster.node("n2").leave().subscribe();
+        cluster.node("n3").dispose();
+        cluster.advance(ofSeconds(30));
+
+        streams.forEach(stream -> assertThat(stream).isCompletedWithValue(List.of(true)));
+        assertThat(cluster.node("n1").currentHealth().reasons()).noneMatch(reason -> reason.contains("stale"));
+    }
+
+    @Test
+    void predicateThatThrowsFailsOnlyItsOwnStream() {
+        start(2);
+        List<Boolean> other = watch(topics.get(0), Ack.holders());
+
+        CompletableFuture<Boolean> failing = topics.get(0)
+                .staleAfter(LIMIT, Ack.members(member -> {
+                    throw new IllegalStateException("no zone");
+                }))
+                .next()
+                .toFuture();
+        cluster.advance(ofMinutes(1));
+
+        assertThat(failing).isCompletedExceptionally();
+        assertThat(other).containsExactly(false);
+    }
+
+    @Test
+    void limitBelowAMillisecondIsRefusedAndTheLongestIsAccepted() {
+        start(2);
+        assertThatIllegalArgumentException().isThrownBy(() -> topics.get(0).staleAfter(Duration.ZERO, Ack.all()));
+
+        CompletableFuture<Boolean> first = topics.get(0)
+                .staleAfter(ofSeconds(Long.MAX_VALUE), Ack.all())
+                .next()
+                .toFuture();
+        cluster.advance(ofSeconds(1));
+
+        assertThat(first).isCompletedWithValue(false);
+    }
+
+    // Costs
+
+    @Test
+    void subscribersShareChecksAndNothingIsSentWithoutOne() {
+        start(3);
+        long idle = messagesOfFiveMinutes();
+
+        Disposable.Composite subscriptions = Disposables.composite();
+        subscriptions.add(topics.get(0).staleAfter(LIMIT, Ack.holders()).subscribe());
+        assertThat(messagesOfFiveMinutes() - idle).isBetween(100L, 180L);
+
+        for (int i = 0; i < 100; i++) {
+            Ack who = i % 2 == 0 ? Ack.of(3) : Ack.members(member -> true);
+            subscriptions.add(
+                    topics.get(0).staleAfter(LIMIT.plusSeconds(i), who).subscribe());
+        }
+        cluster.advance(LIMIT);
+        assertThat(messagesOfFiveMinutes() - idle).isBetween(100L, 180L);
+
+        subscriptions.dispose();
+        assertThat(messagesOfFiveMinutes() - idle).isBetween(-20L, 20L);
+    }
+
+    private long messagesOfFiveMinutes() {
+        long before = messages();
+        cluster.advance(ofMinutes(5));
+        return messages() - before;
+    }
+
+    static Stream<Mode> modes() {
+        return Stream.of(Mode.sync(), Mode.async(ofSeconds(1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void checksSlowTheCatchingUpOnAThinLineByAtMostATenth(Mode mode) {
+        assertThat(secondsToCatchUp(mode, true)).isLessThan(1.1 * secondsToCatchUp(mode, false));
+    }
+
+    private double secondsToCatchUp(Mode mode, boolean areWatched) {
+        start(5, number -> SPEC.mode(mode));
+        cluster.bandwidth("n5", 20_000);
+        if (areWatched) {
+            watchAll(Ack.holders());
+        }
+        burst(3_000);
+        return cluster.runUntil(() -> topics.get(4).size() == 3_000).toMillis() / 1e3;
+    }
+}
