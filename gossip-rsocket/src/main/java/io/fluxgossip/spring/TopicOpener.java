@@ -4,16 +4,19 @@ import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MergingSpec;
+import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.spring.settings.StalenessSettings;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import reactor.core.publisher.Flux;
 
 /** Opens the topics whose specs are defined as beans, with the overrides from the application's properties. */
-final class TopicOpener implements SmartInitializingSingleton {
+final class TopicOpener implements SmartInitializingSingleton, StalenessSettings {
 
     private final GossipNode node;
     private final TopicOverrides settings;
@@ -27,19 +30,32 @@ final class TopicOpener implements SmartInitializingSingleton {
     /** Opens a topic. {@code bean} is the name of the bean that defines its spec. */
     <K, V> Topic<K, V> open(String bean, TopicSpec<K, V> spec) {
         check(bean, spec);
-        return node.topic(settings.applyTo(spec));
+        return watched(node.topic(settings.applyTo(spec)));
     }
 
     /** Opens a topic whose concurrent writes merge. */
     <T> T openMerging(String bean, MergingSpec<T> spec) {
         check(bean, spec);
-        return node.topic(settings.applyTo(spec));
+        return watched(node.topic(settings.applyTo(spec)));
     }
 
     /** Opens an event topic. */
     <T> EventTopic<T> openEvents(String bean, EventSpec<T> spec) {
         check(bean, spec);
         return node.topic(settings.applyTo(spec));
+    }
+
+    /** The subscription feeds the gauge, the health and the log, and ends when the topic is closed. */
+    private <T> T watched(T topic) {
+        if (topic instanceof ReadableTopic<?, ?> readable) {
+            stalenessOf(readable).subscribe();
+        }
+        return topic;
+    }
+
+    @Override
+    public Flux<Boolean> stalenessOf(ReadableTopic<?, ?> topic) {
+        return settings.stalenessOf(topic).orElseGet(Flux::empty);
     }
 
     @Override

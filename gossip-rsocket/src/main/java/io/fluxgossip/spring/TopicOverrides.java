@@ -1,6 +1,8 @@
 package io.fluxgossip.spring;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
@@ -19,9 +21,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import reactor.core.publisher.Flux;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -82,6 +86,39 @@ final class TopicOverrides {
         return value(spec.name(), "partial", Boolean.class).orElse(false) ? limited.partial() : limited;
     }
 
+    /** Returns the stream that {@code stale-after} and {@code stale-ack} describe; empty without the former. */
+    Optional<Flux<Boolean>> stalenessOf(ReadableTopic<?, ?> topic) {
+        String name = topic.name();
+        return value(name, "stale-after", Duration.class).map(limit -> {
+            Ack who = value(name, "stale-ack", String.class)
+                    .map(text -> ackOf(name, text))
+                    .orElseGet(Ack::holders);
+            try {
+                return topic.staleAfter(limit, who);
+            } catch (IllegalArgumentException refused) {
+                throw invalid(name, "stale-after", limit, "it must be at least 1 ms");
+            }
+        });
+    }
+
+    private static Ack ackOf(String topic, String text) {
+        String plain = text.strip().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (plain.matches("[1-9][0-9]{0,8}")) {
+            return Ack.of(Integer.parseInt(plain));
+        }
+        return switch (plain) {
+            case "holders", "" -> Ack.holders();
+            case "holders-or-alone" -> Ack.holders().orAlone();
+            default ->
+                throw invalid(topic, "stale-ack", text, "it must be holders, holders-or-alone, or a number from 1 on");
+        };
+    }
+
+    private static InvalidConfigurationPropertyValueException invalid(
+            String topic, String setting, Object value, String reason) {
+        return new InvalidConfigurationPropertyValueException(PREFIX + "." + topic + "." + setting, value, reason);
+    }
+
     private static Mode withInterval(Mode mode, Duration interval) {
         if (mode instanceof Mode.Sync sync) {
             return sync.repairEvery(interval);
@@ -108,7 +145,8 @@ final class TopicOverrides {
         properties.stream()
                 .filter(property -> !matched.contains(property))
                 .forEach(property -> LOG.warn(
-                        "{} has no effect: the topics of beans are {}, and their settings mode, interval, max-keys and partial",
+                        "{} has no effect: the topics of beans are {}, and their settings mode, interval, max-keys,"
+                                + " partial, and stale-after with stale-ack",
                         property.name,
                         topics));
     }

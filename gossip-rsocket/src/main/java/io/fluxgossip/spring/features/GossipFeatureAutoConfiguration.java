@@ -6,6 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.GossipProperties;
+import io.fluxgossip.spring.settings.StalenessSettings;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -14,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import reactor.core.publisher.Flux;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Registers a topic as the default provider of OpenFeature. */
@@ -29,12 +31,17 @@ public final class GossipFeatureAutoConfiguration {
             GossipNode node,
             GossipProperties settings,
             ObjectProvider<Topic<String, String>> textTopics,
-            ObjectProvider<Topic<String, ?>> topics) {
+            ObjectProvider<Topic<String, ?>> topics,
+            ObjectProvider<StalenessSettings> staleness) {
         String name = String.valueOf(settings.features());
-        GossipFeatureProvider provider = find(textTopics, name)
+        GossipFeatureProvider plain = find(textTopics, name)
                 .map(GossipFeatureProvider::ofTexts)
                 .orElseGet(() -> GossipFeatureProvider.ofValues(
                         find(topics, name).orElseGet(() -> node.topic(GossipFeatureProvider.topic(name)))));
+        GossipFeatureProvider provider = plain.withStaleness(staleness.stream()
+                .findFirst()
+                .map(properties -> properties.stalenessOf(plain.flags()))
+                .orElseGet(Flux::empty));
         OpenFeatureAPI.getInstance().setProvider(provider);
         return provider;
     }

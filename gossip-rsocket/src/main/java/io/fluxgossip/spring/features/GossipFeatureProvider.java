@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -35,13 +36,17 @@ public final class GossipFeatureProvider extends EventProvider {
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Time for OpenFeature to record a failed initialization, which would otherwise overwrite the recovery. */
+    /** Time for OpenFeature to record the result of an initialization, which would overwrite an earlier event. */
     private static final Duration ERROR_HANDLING_TIME = Duration.ofSeconds(1);
 
     /** Changes are collected for this long, since OpenFeature may start threads for each event. */
     private static final Duration BATCH_TIME = Duration.ofMillis(100);
 
     private static final int MAX_BATCH = 100_000;
+
+    /** The specification of OpenFeature has this reason, and its enum does not. */
+    private static final String STALE_REASON = "STALE";
+
     private static final Codec<Object> JSON = Codec.json(Object.class);
     private static final Map<String, Boolean> SWITCHES = Map.of("on", true, "off", false);
 
@@ -51,7 +56,9 @@ public final class GossipFeatureProvider extends EventProvider {
     private final Function<Object, List<Object>> meanings;
 
     private final Duration readyTimeout;
+    private final Flux<Boolean> staleness;
     private final Disposable.Swap watching = Disposables.swap();
+    private volatile boolean isStale;
 
     /** Creates a provider for a topic that was opened with the spec from {@link #topic}. */
     public GossipFeatureProvider(Topic<String, Object> flags) {
@@ -59,27 +66,45 @@ public final class GossipFeatureProvider extends EventProvider {
     }
 
     GossipFeatureProvider(Topic<String, Object> flags, Duration readyTimeout) {
-        this(flags, value -> List.of(value), readyTimeout);
+        this(flags, value -> List.of(value), readyTimeout, Flux.empty());
     }
 
     private GossipFeatureProvider(
-            Topic<String, ?> flags, Function<Object, List<Object>> meanings, Duration readyTimeout) {
+            Topic<String, ?> flags,
+            Function<Object, List<Object>> meanings,
+            Duration readyTimeout,
+            Flux<Boolean> staleness) {
+        this.staleness = staleness;
         this.flags = flags;
         this.meanings = meanings;
         this.readyTimeout = readyTimeout;
     }
 
     GossipFeatureProvider copy() {
-        return new GossipFeatureProvider(flags, meanings, readyTimeout);
+        return withStaleness(staleness);
+    }
+
+    /**
+     * Returns a provider for the same topic that reports {@code STALE} while a stream of {@link Topic#staleAfter} is
+     * true, and {@code READY} afterwards. It goes on serving its values meanwhile, with the reason {@code STALE}.
+     *
+     * @since 0.1.0
+     */
+    public GossipFeatureProvider withStaleness(Flux<Boolean> staleAfter) {
+        return new GossipFeatureProvider(flags, meanings, readyTimeout, staleAfter);
+    }
+
+    Topic<String, ?> flags() {
+        return flags;
     }
 
     static GossipFeatureProvider ofValues(Topic<String, ?> flags) {
-        return new GossipFeatureProvider(flags, value -> List.of(value), READY_TIMEOUT);
+        return new GossipFeatureProvider(flags, value -> List.of(value), READY_TIMEOUT, Flux.empty());
     }
 
     /** Returns a provider for a topic of texts. A text is JSON, {@code on} or {@code off}, and else only a string. */
     static GossipFeatureProvider ofTexts(Topic<String, String> flags) {
-        return new GossipFeatureProvider(flags, text -> meaningsOf((String) text), READY_TIMEOUT);
+        return new GossipFeatureProvider(flags, text -> meaningsOf((String) text), READY_TIMEOUT, Flux.empty());
     }
 
     private static List<Object> meaningsOf(String text) {
@@ -117,14 +142,33 @@ public final class GossipFeatureProvider extends EventProvider {
                 ? Mono.empty()
                 : Mono.when(flags.ready(), Mono.delay(ERROR_HANDLING_TIME))
                         .doOnSuccess(ready ->
-                                emitProviderReady(ProviderEventDetails.builder().build()));
-        watching.update(recovery.thenMany(flags.changes(Watch.<String>all().updatesOnly()))
+                                emitProviderReady(ProviderEventDetails.builder().build()))
+                        .cache();
+        Disposable changes = recovery.thenMany(flags.changes(Watch.<String>all().updatesOnly()))
                 .flatMapIterable(GossipFeatureProvider::changedFlags)
                 .bufferTimeout(MAX_BATCH, BATCH_TIME)
-                .subscribe(this::emitFlagsChanged, closed -> {}));
+                .subscribe(this::emitFlagsChanged, closed -> {});
+        Disposable states = Mono.when(recovery, Mono.delay(ERROR_HANDLING_TIME))
+                .thenMany(staleness)
+                .subscribe(this::onStaleness, closed -> {});
+        watching.update(Disposables.composite(changes, states));
         if (!isReady) {
             throw new GeneralError(
                     "topic '" + flags.name() + "' is not ready after " + readyTimeout + "; flags may be missing");
+        }
+    }
+
+    private void onStaleness(boolean isStaleNow) {
+        if (isStaleNow == isStale) {
+            return;
+        }
+        isStale = isStaleNow;
+        if (isStaleNow) {
+            emitProviderStale(ProviderEventDetails.builder()
+                    .message("topic '" + flags.name() + "' may lack changes that other members hold")
+                    .build());
+        } else {
+            emitProviderReady(ProviderEventDetails.builder().build());
         }
     }
 
@@ -163,7 +207,7 @@ public final class GossipFeatureProvider extends EventProvider {
                 .findFirst()
                 .<ProviderEvaluation<T>>map(wanted -> ProviderEvaluation.<T>builder()
                         .value(wanted)
-                        .reason(Reason.STATIC.toString())
+                        .reason(isStale ? STALE_REASON : Reason.STATIC.toString())
                         .build())
                 .orElseGet(() -> error(otherwise, ErrorCode.TYPE_MISMATCH, "the flag " + flag + " is " + value));
     }

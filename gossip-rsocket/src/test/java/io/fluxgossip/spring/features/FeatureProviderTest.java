@@ -9,8 +9,10 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -40,6 +42,37 @@ class FeatureProviderTest {
             DiscoveryTest.await("ready", () -> client.getProviderState() == ProviderState.READY);
             assertThat(client.getBooleanValue("dark-mode", false)).isTrue();
         }
+    }
+
+    @Test
+    void providerIsStaleWhileAMemberIsMissingAndGoesOnServingItsValues() {
+        Applications.autoConfigured()
+                .withPropertyValues(
+                        "fluxgossip.cluster=stale",
+                        "fluxgossip.features=features",
+                        "fluxgossip.topics.features.stale-after=1s",
+                        "fluxgossip.topics.features.stale-ack=2")
+                .run(context -> {
+                    GossipNode node = context.getBean(GossipNode.class);
+                    TopicSpec<String, Object> spec = GossipFeatureProvider.topic("features");
+                    node.topic(spec).put("dark-mode", true).block(Applications.LIMIT);
+                    Client client = OpenFeatureAPI.getInstance().getClient();
+
+                    DiscoveryTest.await("stale", () -> client.getProviderState() == ProviderState.STALE);
+                    assertThat(client.getBooleanValue("dark-mode", false)).isTrue();
+                    assertThat(client.getBooleanDetails("dark-mode", false).getReason())
+                            .isEqualTo("STALE");
+
+                    GossipNode second = RSocketGossip.cluster("stale")
+                            .seeds(Seeds.fixed(node.address()))
+                            .startNow(Applications.LIMIT);
+                    try {
+                        second.topic(spec);
+                        DiscoveryTest.await("ready", () -> client.getProviderState() == ProviderState.READY);
+                    } finally {
+                        second.dispose();
+                    }
+                });
     }
 
     @Test
