@@ -36,6 +36,7 @@ public enum Event {
     ACK_ALL(false, cluster -> Scenarios.acknowledgedWrites(cluster, Ack.all())),
     ACK_TWO(false, cluster -> Scenarios.acknowledgedWrites(cluster, Ack.of(2))),
     ALL_SUBSCRIBE(false, Scenarios::allSubscribe),
+    ALL_CHECK_STALENESS(Scenarios::allCheckStaleness, 3, 25, 100),
     SINGLETON_START(false, Scenarios::singletonStart),
     SINGLETON_JOIN(false, Scenarios::singletonJoin),
     HEAP(false, Scenarios::heap),

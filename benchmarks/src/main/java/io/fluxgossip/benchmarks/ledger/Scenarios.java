@@ -247,6 +247,40 @@ final class Scenarios {
         recordDelayOfAWrite(cluster);
     }
 
+    /** All nodes subscribe to {@code staleAfter(30 s, holders)}, and write ten times a second in turn. Counts 60 s. */
+    static void allCheckStaleness(MeteredCluster cluster) {
+        cluster.settle(Scenarios::topic);
+        writeTenTimesASecond(cluster, 30);
+        cluster.begin();
+        writeTenTimesASecond(cluster, 60);
+        double bytesWithout = cluster.bytesPerNode();
+        long messagesWithout = cluster.total(Counts::messages);
+        AtomicLong alarms = new AtomicLong();
+        for (GossipNode node : cluster.nodes()) {
+            topic(node)
+                    .staleAfter(Duration.ofSeconds(30), Ack.holders())
+                    .filter(isStale -> isStale)
+                    .subscribe(isStale -> alarms.incrementAndGet());
+            cluster.run(7.5 / cluster.size());
+        }
+        cluster.begin();
+        writeTenTimesASecond(cluster, 60);
+        cluster.count("false-alarms", alarms.get());
+        cluster.record("extra-bytes-per-node-and-second", (cluster.bytesPerNode() - bytesWithout) / 60);
+        cluster.record(
+                "extra-messages-per-node-and-second",
+                (cluster.total(Counts::messages) - messagesWithout) / 60.0 / cluster.size());
+    }
+
+    private static void writeTenTimesASecond(MeteredCluster cluster, int seconds) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            topic(cluster.nodes().get(i % cluster.size()))
+                    .put("key-" + i % 100, VALUE)
+                    .subscribe();
+            cluster.run(0.1);
+        }
+    }
+
     /** Each node updates an owned value every 10 s. Counts the second and third round. */
     static void presence(MeteredCluster cluster, Mode mode) {
         TopicSpec<String, String> spec = TOPIC.mode(mode);

@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -220,6 +222,31 @@ class NewFeaturesAmongBaselinesTest {
                         assertThat(cluster.old).allMatch(node -> node.values().containsKey(key));
                     }
                 }
+            }
+        }
+    }
+
+    @Test
+    void nodeBesideEachBaselineIsStaleOnlyWhileItIsCutOff() {
+        for (VersionLoader version : versions) {
+            try (Cluster cluster = new Cluster(1, List.of(version, version))) {
+                Topic<String, String> topic =
+                        cluster.start(spec -> spec).topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+                List<Boolean> stale = new ArrayList<>();
+                topic.staleAfter(ofSeconds(30), Ack.holders()).subscribe(stale::add);
+                IntConsumer write = seconds -> IntStream.range(0, 50 * seconds).forEach(number -> {
+                    cluster.old.get(number % 2).write("key" + number % 70, "value" + number);
+                    cluster.time.advanceTimeBy(ofMillis(20));
+                });
+
+                write.accept(40);
+                assertThat(stale).containsExactly(false);
+                cluster.wire.cutOff(Set.of("new0"));
+                write.accept(31);
+                assertThat(stale).containsExactly(false, true);
+                cluster.wire.cutOff(Set.of());
+                write.accept(60);
+                assertThat(stale).containsExactly(false, true, false);
             }
         }
     }

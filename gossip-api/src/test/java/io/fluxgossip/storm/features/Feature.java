@@ -61,7 +61,9 @@ enum Feature {
     /** Some topics have a topology. */
     TOPOLOGIES(25),
     /** Some members may only read one topic, or not even that. */
-    RIGHTS(20);
+    RIGHTS(20),
+    /** All members subscribe to {@code staleAfter} of one topic that is written all the time. */
+    STALENESS(35);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

@@ -110,6 +110,9 @@ final class Storm {
         if ((world.plan.has(Feature.ZONES) || world.plan.has(Feature.RIGHTS)) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new FeedChecker(world));
         }
+        if (world.plan.has(Feature.STALENESS) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new StalenessChecker(world));
+        }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));
         }
