@@ -74,7 +74,8 @@ public enum Event {
     LINE_SYNC_300_CONVERGED(ThinLine.subscribed(Mode.sync(), 300), 3, 6),
     LINE_ASYNC_75_CONVERGED(ThinLine.subscribed(Scenarios.ASYNC, 75), 3, 6),
     LINE_ASYNC_300_CONVERGED(ThinLine.subscribed(Scenarios.ASYNC, 300), 3, 6),
-    ZONES(Zones::steady, 6, 30, 90),
+    ZONES(cluster -> Zones.steady(cluster, /* areNamed= */ true), 6, 30, 90),
+    ZONES_UNNAMED(cluster -> Zones.steady(cluster, /* areNamed= */ false), 6, 30, 90),
     ZONES_ROLLING_UPDATE(Zones::rollingUpdate, 6, 30, 90),
     ZONES_RELAY_LOST(Zones::relayLost, 6, 30, 90);
 

@@ -57,6 +57,7 @@ final class MeteredCluster implements AutoCloseable {
     private final Map<String, String> zones = new HashMap<>();
 
     private int zoneCount;
+    private boolean areZonesNamed;
     private Consumer<GossipNode> application = node -> {};
 
     MeteredCluster(int size, long seed, Cuts cuts) {
@@ -138,13 +139,19 @@ final class MeteredCluster implements AutoCloseable {
             zones.put(name, zone);
         }
         Seeds chosen = Seeds.fixed(zone == null ? addresses : seedsIn(zone, addresses));
-        GossipNode added = cluster.add(name, node -> (zone == null ? node : node.zone(zone)).seeds(chosen));
+        GossipNode added =
+                cluster.add(name, node -> (zone != null && areZonesNamed ? node.zone(zone) : node).seeds(chosen));
         application.accept(added);
         return added;
     }
 
-    /** Puts the nodes into so many zones in turn. Each has the nodes of its own zone as seeds, if there are any. */
-    void useZones(int count) {
+    /**
+     * Puts the nodes into so many zones in turn. Each has the nodes of its own zone as seeds, if there are any.
+     *
+     * @param areNamed whether the nodes are told their zones
+     */
+    void useZones(int count, boolean areNamed) {
+        areZonesNamed = areNamed;
         zoneCount = count;
     }
 

@@ -31,9 +31,9 @@ final class Zones {
     private long crossingEntries;
     private long crossingBytes;
 
-    private Zones(MeteredCluster cluster) {
+    private Zones(MeteredCluster cluster, boolean areNamed) {
         this.cluster = cluster;
-        cluster.useZones(3);
+        cluster.useZones(3, areNamed);
         cluster.settle(node -> node.topic(SPEC));
         cluster.onMessage((from, to, message) -> {
             if (!cluster.areInOneZone(from, to)) {
@@ -47,15 +47,15 @@ final class Zones {
     }
 
     /** Counts 30 s of writes. */
-    static void steady(MeteredCluster cluster) {
-        Zones zones = new Zones(cluster);
+    static void steady(MeteredCluster cluster, boolean areNamed) {
+        Zones zones = new Zones(cluster, areNamed);
         zones.write(30);
         zones.recordCrossings();
     }
 
     /** Replaces up to 12 nodes during the writes. Counts the entries that new nodes fetch as well. */
     static void rollingUpdate(MeteredCluster cluster) {
-        Zones zones = new Zones(cluster);
+        Zones zones = new Zones(cluster, true);
         for (GossipNode old : cluster.nodes().stream().limit(12).toList()) {
             cluster.addOne();
             zones.write(5);
@@ -68,7 +68,7 @@ final class Zones {
 
     /** The relay of the most writers loses power. Counts the next 30 s. */
     static void relayLost(MeteredCluster cluster) {
-        Zones zones = new Zones(cluster);
+        Zones zones = new Zones(cluster, true);
         zones.write((cluster.size() + 9) / 10);
         String busiest = Collections.max(zones.relays.entrySet(), Map.Entry.comparingByValue())
                 .getKey();

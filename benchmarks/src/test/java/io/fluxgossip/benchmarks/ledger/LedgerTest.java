@@ -73,7 +73,7 @@ class LedgerTest {
                 .toList();
         int column = rows.get(0).indexOf(String.valueOf(nodes));
         Function<String, List<Double>> figures = name -> rows.stream()
-                .filter(row -> row.get(3).equals(name))
+                .filter(row -> row.get(3).equals(name) && !row.get(0).equals("zones-unnamed"))
                 .map(row -> Double.valueOf(row.get(column)))
                 .toList();
 
