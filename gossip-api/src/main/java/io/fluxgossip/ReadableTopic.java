@@ -44,7 +44,7 @@ public interface ReadableTopic<K, V> extends TopicView<K, V>, ReplicatedTopic {
      * prices.staleAfter(Duration.ofSeconds(30), Ack.holders()).subscribe(banner::setVisible);
      * }</pre>
      *
-     * <p>While the stream has a subscriber, this node checks four times within the limit that it holds all that the
+     * <p>While the stream has a subscriber, this node checks eight times within the limit that it holds all that the
      * members held when the check began, or newer writes, apart from values that have expired or lost their owner. The
      * copy is stale while the last successful check began longer ago than the limit, on this node's monotonic clock.
      * Whether the members hold the writes of this node does not matter.

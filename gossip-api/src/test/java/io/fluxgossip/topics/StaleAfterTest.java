@@ -276,12 +276,13 @@ class StaleAfterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 2, 4, 6, 7})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
     void crashRaisesNoAlarm(int secondsAfterACheck) {
         start(3);
         List<List<Boolean>> stale = watchAll(Ack.holders());
         write(ofSeconds(secondsAfterACheck).plusMillis(100));
 
+        cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
         cluster.pause("n3", ofHours(1));
         write(ofMinutes(2));
 
@@ -407,7 +408,7 @@ class StaleAfterTest {
 
         Disposable.Composite subscriptions = Disposables.composite();
         subscriptions.add(topics.get(0).staleAfter(LIMIT, Ack.holders()).subscribe());
-        assertThat(messagesOfFiveMinutes() - idle).isBetween(100L, 180L);
+        assertThat(messagesOfFiveMinutes() - idle).isBetween(200L, 340L);
 
         for (int i = 0; i < 100; i++) {
             Ack who = i % 2 == 0 ? Ack.of(3) : Ack.members(member -> true);
@@ -415,7 +416,7 @@ class StaleAfterTest {
                     topics.get(0).staleAfter(LIMIT.plusSeconds(i), who).subscribe());
         }
         cluster.advance(LIMIT);
-        assertThat(messagesOfFiveMinutes() - idle).isBetween(100L, 180L);
+        assertThat(messagesOfFiveMinutes() - idle).isBetween(200L, 340L);
 
         subscriptions.dispose();
         assertThat(messagesOfFiveMinutes() - idle).isBetween(-20L, 20L);

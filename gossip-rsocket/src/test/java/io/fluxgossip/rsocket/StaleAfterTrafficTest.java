@@ -59,7 +59,7 @@ class StaleAfterTrafficTest {
             for (int millis = 0; millis < 20_000; millis++) {
                 if (millis == 4_000) {
                     bytes.set(0);
-                    topics.get(0).staleAfter(ofSeconds(8), Ack.holders()).subscribe(stale::add);
+                    topics.get(0).staleAfter(ofSeconds(16), Ack.holders()).subscribe(stale::add);
                 }
                 topics.get(millis % NODES)
                         .put("key" + random.nextInt(KEYS), "" + millis)

@@ -261,7 +261,7 @@ final class Scenarios {
                     .staleAfter(Duration.ofSeconds(30), Ack.holders())
                     .filter(isStale -> isStale)
                     .subscribe(isStale -> alarms.incrementAndGet());
-            cluster.run(7.5 / cluster.size());
+            cluster.run(3.75 / cluster.size());
         }
         cluster.begin();
         writeTenTimesASecond(cluster, 60);

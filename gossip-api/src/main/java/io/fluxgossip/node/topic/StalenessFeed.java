@@ -43,10 +43,13 @@ public final class StalenessFeed {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Number of checks within the shortest limit. The rest of the limit is left for a check that is slow. */
-    private static final int CHECKS_PER_LIMIT = 4;
+    /**
+     * Number of checks within the shortest limit. The rest of the limit is left for a check that is slow: 26 s of 30,
+     * which outlasts the detection of a machine that has fallen silent.
+     */
+    private static final int CHECKS_PER_LIMIT = 8;
 
-    /** Longest time for which a check relies on digests alone. */
+    /** Longest time for which a check relies on digests alone. It is two intervals otherwise. */
     private static final long MAX_PATIENCE_MILLIS = 10_000;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -250,7 +253,7 @@ public final class StalenessFeed {
         limits.stream()
                 .map(limit -> limit.checks)
                 .distinct()
-                .forEach(checks -> beginIfDue(checks, now, Math.min(intervalMillis, MAX_PATIENCE_MILLIS)));
+                .forEach(checks -> beginIfDue(checks, now, Math.min(2 * intervalMillis, MAX_PATIENCE_MILLIS)));
         long nextMillis = limits.stream()
                 .mapToLong(limit -> limit.baseMillis() + limit.millis + 1)
                 .filter(staleMillis -> staleMillis > now)
