@@ -1,6 +1,7 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
@@ -424,9 +425,12 @@ public final class LocalTopics {
             List<LocalTopic<?, ?>> waiting = selected.stream()
                     .filter(topic -> !topic.readyGate().isOpen())
                     .toList();
+            boolean hasJoined = health.current().state() != Health.State.JOINING;
             return new SharedTopics.Fetch(
                     waiting.stream().map(LocalTopic::name).toList(),
-                    selected.stream().mapToLong(LocalTopic::fetchedCount).sum(),
+                    selected.stream()
+                            .mapToLong(topic -> topic.fetchedCount(hasJoined))
+                            .sum(),
                     waiting.stream()
                             .flatMap(topic -> obstacleOf(topic).stream())
                             .toList());

@@ -1,7 +1,6 @@
 package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -31,8 +30,8 @@ final class GossipLifecycleAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
     static HeldBackAvailability applicationAvailability(
-            ObjectProvider<GossipNode> nodes, ApplicationEventPublisher events) {
-        return new HeldBackAvailability(nodes, events);
+            ConfigurableListableBeanFactory beans, ApplicationEventPublisher events) {
+        return new HeldBackAvailability(beans, events);
     }
 
     /** Static, since it runs before there are other beans. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
@@ -30,7 +30,7 @@ final class HeldBackAvailability extends ApplicationAvailabilityBean
 
     private static final long CORRECTION_DELAY_MILLIS = 100;
 
-    private final ObjectProvider<GossipNode> beans;
+    private final ConfigurableListableBeanFactory beans;
     private final ApplicationEventPublisher events;
     private final Disposable.Composite subscriptions = Disposables.composite();
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
@@ -39,15 +39,16 @@ final class HeldBackAvailability extends ApplicationAvailabilityBean
     /** Whether the last event that listeners have received is a refusal by this class. */
     private volatile boolean hasAnnouncedRefusal;
 
-    HeldBackAvailability(ObjectProvider<GossipNode> beans, ApplicationEventPublisher events) {
+    HeldBackAvailability(ConfigurableListableBeanFactory beans, ApplicationEventPublisher events) {
         this.beans = beans;
         this.events = events;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        List<GossipNode> own =
-                beans.stream().filter(SharedTopics.class::isInstance).toList();
+        List<GossipNode> own = CreatedBeans.of(GossipNode.class, beans).stream()
+                .filter(SharedTopics.class::isInstance)
+                .toList();
         nodes = own.stream().map(SharedTopics.class::cast).toList();
         own.forEach(node -> subscriptions.add(node.health().subscribe(health -> announceIfChanged())));
     }

@@ -26,7 +26,8 @@ final class Leaving implements DestructionAwareBeanPostProcessor {
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
         if (requiresDestruction(bean) && isClosedByContext(name) && !((SharedTopics) bean).isTimeStanding()) {
-            ((GossipNode) bean).leave().block();
+            // Unlike block(), this is allowed on any thread, as the closing of a context is.
+            ((GossipNode) bean).leave().toFuture().join();
         }
     }
 

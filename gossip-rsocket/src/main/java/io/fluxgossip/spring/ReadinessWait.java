@@ -54,16 +54,11 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
      * Blocks the starting thread. Returns false if the application is being closed, so that its runners must not run.
      */
     boolean await() {
-        Set<String> topics = context
-                .getBeansOfType(ReplicatedTopic.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
-                .values()
-                .stream()
+        Set<String> topics = CreatedBeans.of(ReplicatedTopic.class, context.getBeanFactory()).stream()
                 .map(ReplicatedTopic::name)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
-        for (GossipNode node : context.getBeansOfType(
-                        GossipNode.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
-                .values()) {
+        for (GossipNode node : CreatedBeans.of(GossipNode.class, context.getBeanFactory())) {
             if (node instanceof SharedTopics inside && !inside.isTimeStanding()) {
                 new OfNode(node, inside, topics).await();
             }

@@ -21,7 +21,11 @@ final class StartListener implements SpringApplicationRunListener, Ordered {
     @Override
     public void started(ConfigurableApplicationContext context, @Nullable Duration timeTaken) {
         if (context.isActive()
-                && !context.getBeansOfType(ReadinessWait.class).values().stream()
+                && !context
+                        .getBeansOfType(
+                                ReadinessWait.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
+                        .values()
+                        .stream()
                         .allMatch(ReadinessWait::await)) {
             throw abandon(context);
         }

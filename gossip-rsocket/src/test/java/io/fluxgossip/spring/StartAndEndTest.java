@@ -13,6 +13,7 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +40,13 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * An application starts its work with complete topics, refuses traffic while it is held back, and hands its state over.
@@ -74,6 +79,21 @@ class StartAndEndTest {
         @Bean
         TopicSpec<String, Integer> prices() {
             return NUMBERS;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class LazyBeans {
+        @Bean
+        @Lazy
+        GossipNode node() {
+            throw new AssertionError("nothing has asked for the node");
+        }
+
+        @Bean
+        @Lazy
+        Topic<String, String> archive() {
+            throw new AssertionError("nothing has asked for the topic");
         }
     }
 
@@ -159,6 +179,59 @@ class StartAndEndTest {
                 .singleElement()
                 .asString()
                 .contains("no other member has been found for 10 s", "1 of 2 expected members");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void writesDoNotKeepAnApplicationWaitingThatLacksMembers(boolean isWriterTheApplication) {
+        try (GossipNode first = RSocketGossip.cluster("shop")
+                .seeds(Seeds.fixed("127.0.0.1:1"))
+                .node(node -> node.expectedMembers(3))
+                .startNow(Applications.LIMIT)) {
+            Topic<String, Integer> ofFirst = first.topic(NUMBERS);
+            Disposable writes = Flux.interval(Duration.ofMillis(500))
+                    .filter(tick -> milestones.contains(LivenessState.CORRECT))
+                    .subscribe(tick -> (isWriterTheApplication
+                                    ? contexts.get(0).getBean(GossipNode.class).topic(NUMBERS)
+                                    : ofFirst)
+                            .put("session" + tick, 1)
+                            .subscribe());
+            try {
+                assertThat(CompletableFuture.runAsync(
+                                () -> start("fluxgossip.seeds=" + first.address(), "fluxgossip.expected-members=3"),
+                                task -> new Thread(task).start()))
+                        .succeedsWithin(Applications.LIMIT);
+            } finally {
+                writes.dispose();
+            }
+            assertThat(log.count("starts although its topics are not ready", "2 of 3 expected members"))
+                    .isOne();
+        }
+    }
+
+    @Test
+    void lazyNodeAndTopicAreNotCreated() {
+        contexts.add(new SpringApplicationBuilder(LazyBeans.class, Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties("spring.main.banner-mode=off")
+                .run());
+
+        assertThat(readinessOf(contexts.get(0))).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+    }
+
+    @Test
+    void contextThatIsClosedOnAThreadOfReactorLetsItsNodeLeave() {
+        fillPeer("1", 1);
+        ConfigurableApplicationContext context = start();
+        CompletableFuture<MemberEvent.Left> left =
+                peer.members().ofType(MemberEvent.Left.class).next().toFuture();
+
+        Mono.fromRunnable(context::close).subscribeOn(Schedulers.parallel()).block(Applications.LIMIT);
+
+        assertThat(left).succeedsWithin(Applications.LIMIT);
+        assertThat(log.count("not supported in thread")).isZero();
     }
 
     @Test

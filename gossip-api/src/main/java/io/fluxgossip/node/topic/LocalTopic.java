@@ -81,7 +81,8 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     private final Mono<Void> leave;
     private final long openedMillis;
     private final long openedWallMillis;
-    private long fetchedCount;
+    private long earlierEntries;
+    private long laterKeys;
     private volatile long readyMillis;
 
     private final AtomicBoolean isReadyObserved = new AtomicBoolean();
@@ -314,20 +315,24 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     private void countFetched(List<Update> updates) {
         for (Update update : updates) {
             Entry entry = update.entry();
-            if (entry != null
-                    && (entry.writtenMillis() <= openedWallMillis
-                            || (update.previous() == null && !replica.holdsEvents()))) {
-                fetchedCount++;
+            if (entry == null || entry.version().origin().equals(replica.writer())) {
+                continue;
+            }
+            if (entry.writtenMillis() <= openedWallMillis) {
+                earlierEntries++;
+            } else if (update.previous() == null && !replica.holdsEvents()) {
+                laterKeys++;
             }
         }
     }
 
     /**
-     * Returns how many entries have arrived before the topic was ready. Later writes count only if their keys are new.
+     * Returns how many entries of others have arrived before the topic was ready. Writes after its opening count only
+     * if their keys are new and the node has joined. Until then the topic waits for members, and not for entries.
      */
-    public long fetchedCount() {
+    public long fetchedCount(boolean hasJoined) {
         assert loop.isWithin();
-        return fetchedCount;
+        return earlierEntries + (hasJoined ? laterKeys : 0);
     }
 
     /** Passes updates to the subscribers of this kind of topic. */
