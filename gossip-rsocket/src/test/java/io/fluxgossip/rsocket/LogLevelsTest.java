@@ -120,6 +120,19 @@ class LogLevelsTest {
         assertThat(log.warnings()).singleElement().asString().contains("cannot connect to nowhere:1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"typo:1, 1", "'late:1,typo:1', 0"})
+    void nodeThatBeginsAClusterWarnsOfItsSeedsUnlessItIsOneOfThem(String seeds, int warnings) {
+        start(1);
+        cluster.add("typo");
+        cluster.advance(ofSeconds(1));
+        leave("typo");
+        cluster.add("late", spec -> spec.seeds(Seeds.fixed(seeds.split(",", -1))));
+        cluster.advance(ofMinutes(5));
+
+        assertThat(log.warnings()).hasSize(warnings).allMatch(line -> line.contains("cannot connect to typo:1"));
+    }
+
     @Test
     void lastInstanceWarnsOfTheLastCopyIfItHasHadMembers() {
         start(2);

@@ -191,9 +191,15 @@ public final class SeedSearch {
         seed.failure = failure;
         revision++;
         if (failure != null && isWorthDialling(seed.address)) {
-            dialer().logFailure(seed.address, failure, loop.now(), /* isNeeded= */ !members.hasLocalNodeJoined());
+            dialer().logFailure(seed.address, failure, loop.now(), /* isNeeded= */ isSearching());
         }
         scheduleRetry(seed);
+    }
+
+    /** A node that is none of its own seeds was meant to join others, even if it has given up and begun a cluster. */
+    private boolean isSearching() {
+        return !members.hasLocalNodeJoined()
+                || (!members.hasHadMembers() && seeds.values().stream().noneMatch(this::isSelf));
     }
 
     private void scheduleRetry(Seed seed) {

@@ -22,10 +22,12 @@ final class MemberLog {
 
     private final NodeId self;
     private final ThrottledLog lines;
+    private final ThrottledLog warnings;
 
     MemberLog(NodeId self, Scheduler timers) {
         this.self = self;
         this.lines = new ThrottledLog(() -> timers.now(TimeUnit.MILLISECONDS), line -> ProgressLog.info("{}", line));
+        this.warnings = new ThrottledLog(() -> timers.now(TimeUnit.MILLISECONDS), line -> LOG.warn("{}", line));
     }
 
     /** Logs an arrival, a departure or a restart; {@code previous} is null for a member that was unknown. */
@@ -38,7 +40,7 @@ final class MemberLog {
             if (current.state() == MemberStatus.LEFT) {
                 write(current, "has left");
             } else {
-                lines.write(describe(current, "has failed: it does not answer"), line -> LOG.warn("{}", line));
+                warnings.write(describe(current, "has failed: it does not answer"));
             }
         } else if (!current.id().equals(previous.id())) {
             write(current, "has restarted");
