@@ -57,7 +57,8 @@ public interface ReadableTopic<K, V> extends TopicView<K, V>, ReplicatedTopic {
      *     check waits for a crashed member until that has failed; 30 s suits the defaults
      * @param who {@link Ack#holders()} notices that this node is cut off alone. {@code Ack.of(3)} also notices that two
      *     of five nodes are. The survivor of two instances cannot tell a crash from being cut off, so it is stale until
-     *     a member returns, unless the {@code Ack} is {@link Ack#orAlone()}
+     *     a member returns, as is an instance whose seeds have never answered, unless the {@code Ack} is {@link
+     *     Ack#orAlone()}
      * @since 0.1.0
      */
     default Flux<Boolean> staleAfter(Duration limit, Ack who) {

@@ -11,6 +11,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipMeter;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Topic;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -180,6 +182,105 @@ class StaleAfterTest {
         topics.get(0)
                 .putAll(Flux.range(0, keys).map(key -> Map.entry("key" + key, "x".repeat(1_000))))
                 .subscribe();
+    }
+
+    @Test
+    void nodeThatRestartsWhileItIsCutOffStaysStaleAfterItHasBegunACluster() {
+        start(3);
+        write(ofSeconds(5));
+        cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
+        cluster.crash("n3");
+        Topic<String, String> empty = cluster.restart("n3").topic(SPEC);
+        List<Boolean> stale = watch(empty, Ack.holders());
+        List<Boolean> orAlone = watch(empty, Ack.holders().orAlone());
+        cluster.advance(ofMinutes(10));
+        assertThat(stale).containsExactly(true);
+        assertThat(orAlone).containsExactly(true, false);
+
+        cluster.heal();
+        cluster.runUntil(() -> stale.size() > 1);
+        assertThat(empty.snapshot()).isEqualTo(topics.get(0).snapshot());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void newMemberThatFetchesForMinutesMakesNoOtherStale(boolean isAsync) {
+        TopicSpec<String, String> spec = isAsync ? SPEC.mode(Mode.async(ofSeconds(1))) : SPEC;
+        start(3, number -> spec);
+        topics.get(0)
+                .putAll(Flux.range(0, 20_000).map(key -> Map.entry("key" + key, "x".repeat(300))))
+                .subscribe();
+        cluster.advance(ofSeconds(10));
+        List<List<Boolean>> stale = watchAll(Ack.holders());
+        GossipNode joiner = cluster.add("new");
+        cluster.bandwidth("new", 50_000);
+        Topic<String, String> fetched = joiner.topic(spec);
+
+        write(ofSeconds(110), 20_000);
+
+        assertThat(fetched.size()).isBetween(10_000, 19_999);
+        assertThat(stale).containsOnly(List.of(false));
+    }
+
+    /** The member that lags has no digest that shows the last write, since it lacks the one before. */
+    @Test
+    void writeThatAFailedMemberHasLeftOnlyWithAMemberThatLagsCounts() {
+        TopicSpec<String, String> spec = SPEC.mode(Mode.sync().repairEvery(ofSeconds(600)));
+        start(3, number -> number == 2 ? spec.maxEntryBytes(500).partial() : spec);
+        topics.get(2).put("large", "x".repeat(1_000)).subscribe();
+        List<Boolean> stale = watch(topics.get(0), Ack.holders());
+        cluster.advance(ofSeconds(40));
+
+        cluster.cutSilently(List.of("n1"), List.of("n3"));
+        topics.get(2).put("last", "1").subscribe();
+        cluster.advance(ofMillis(5));
+        cluster.crash("n3");
+        assertThat(topics.get(1).containsKey("last")).isTrue();
+        cluster.advance(JUST_OVER_LIMIT.plusSeconds(5));
+
+        assertThat(topics.get(0).containsKey("last") || stale.contains(true)).isTrue();
+    }
+
+    @Test
+    void callerThatPollsSendsNoMoreThanASubscriber() {
+        start(5);
+        long before = messages();
+        List<Boolean> stale = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            topics.get(0).staleAfter(LIMIT, Ack.holders()).next().subscribe(stale::add);
+            cluster.advance(ofMillis(10));
+        }
+
+        assertThat(stale).hasSize(1_000).containsOnly(false);
+        assertThat(messages() - before).isLessThan(200);
+    }
+
+    @Test
+    void subscribersThatRetryRecoverFromAPredicateThatHasThrownOnce() {
+        start(2);
+        AtomicBoolean isBroken = new AtomicBoolean();
+        Ack who = Ack.members(member -> {
+            if (isBroken.getAndSet(false)) {
+                throw new IllegalStateException("broken");
+            }
+            return true;
+        });
+        List<Throwable> failures = new ArrayList<>();
+        List<Boolean> stale = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            topics.get(0)
+                    .staleAfter(LIMIT, who)
+                    .doOnError(failures::add)
+                    .retry(5)
+                    .subscribe(stale::add);
+        }
+        cluster.advance(ofSeconds(1));
+        isBroken.set(true);
+        cluster.advance(ofMinutes(1));
+
+        assertThat(failures).hasSize(2);
+        assertThat(stale).hasSize(4).containsOnly(false);
     }
 
     @Test

@@ -93,6 +93,12 @@ public final class HealthMonitor {
         return health;
     }
 
+    /** Returns whether this node is alone, and cannot tell that there are no others. */
+    public boolean mayBeCutOff() {
+        assert loop.isWithin();
+        return isIsolated || (joining.hasBegunWithoutAnswers() && !members.hasHadMembers());
+    }
+
     /** Emits the current health, and then its changes. */
     public Flux<Health> stream() {
         return subscribers.flux(subscriber -> new LatestValueSubscription<>(subscriber, subscribers, () -> health));

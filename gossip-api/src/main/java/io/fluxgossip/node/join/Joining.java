@@ -43,6 +43,7 @@ public final class Joining {
 
     private volatile boolean joined;
     private boolean hasFoundCluster;
+    private boolean hasBegunWithoutAnswers;
     private volatile List<String> unreachedSeeds = List.of();
 
     /** Whether this node has, at least once, known as many members as its peers, or has been the first node. */
@@ -89,6 +90,11 @@ public final class Joining {
     /** Returns whether this node has joined a cluster that was running, instead of beginning one. */
     public boolean hasFoundCluster() {
         return hasFoundCluster;
+    }
+
+    /** Returns whether this node has begun a cluster only because its seeds have not answered for a long time. */
+    public boolean hasBegunWithoutAnswers() {
+        return hasBegunWithoutAnswers;
     }
 
     /** Returns whether this node has joined, and has known all members at least once. Safe from any thread. */
@@ -198,6 +204,9 @@ public final class Joining {
         if (!joined) {
             joined = true;
             hasFoundCluster = !isFirst;
+            hasBegunWithoutAnswers = isFirst
+                    && waitMillis > 0
+                    && waitMillis == settings.joinRules().unansweredMillis();
             members.onLocalNodeJoined();
             String begun = members.presentCount() == 0
                     ? "is the first of its cluster"

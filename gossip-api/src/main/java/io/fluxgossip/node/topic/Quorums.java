@@ -86,11 +86,11 @@ public final class Quorums {
     }
 
     /** Completes on a thread for subscribers when {@link Goal#freshness} is met. */
-    Mono<Void> awaitFreshness(Ack ack, long sinceMillis, long patienceMillis) {
+    Mono<Void> awaitFreshness(Ack ack, long sinceMillis, long lateMillis) {
         return awaitWithSameSelection(
                 ack,
                 (quorum, selected) -> waits.follow(
-                        Goal.freshness(topic, quorum, selected, sinceMillis, patienceMillis), inlet::afterOpening));
+                        Goal.freshness(topic, quorum, selected, sinceMillis, lateMillis), inlet::afterOpening));
     }
 
     /** Follows the progress toward a goal for the members that an {@link Ack} selects. */

@@ -2,7 +2,6 @@ package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
 import io.fluxgossip.model.Durations;
@@ -49,8 +48,8 @@ public final class StalenessFeed {
      */
     private static final int CHECKS_PER_LIMIT = 8;
 
-    /** Longest time for which a check relies on digests alone. It is two intervals otherwise. */
-    private static final long MAX_PATIENCE_MILLIS = 10_000;
+    /** Number of intervals after which a check fetches the writes that have not arrived by themselves. */
+    private static final int INTERVALS_UNTIL_LATE = 2;
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -65,6 +64,9 @@ public final class StalenessFeed {
 
     /** Changed only while this object is locked. */
     private final Map<Ack, Checks> checksByAck = new LinkedHashMap<>();
+
+    /** The checks that have last lost their subscribers. Their result spares a caller that polls a check each time. */
+    private @Nullable Checks lastReleased;
 
     // Used only within the loop
     private Disposable timer = Disposables.disposed();
@@ -178,7 +180,7 @@ public final class StalenessFeed {
         Limit limit;
         boolean isFirst;
         synchronized (this) {
-            Checks checks = checksByAck.computeIfAbsent(ack, Checks::new);
+            Checks checks = checksByAck.computeIfAbsent(ack, same -> newChecks(ack, millis));
             limit = checks.limits.containsKey(millis) ? checks.limits.get(millis) : new Limit(checks, millis);
             checks.limits.put(millis, limit);
             isFirst = ++limit.subscriberCount == 1;
@@ -187,6 +189,18 @@ public final class StalenessFeed {
             loop.submit(this::update);
         }
         return limit;
+    }
+
+    private Checks newChecks(Ack ack, long limitMillis) {
+        Checks checks = new Checks(ack);
+        long now = loop.now();
+        if (lastReleased != null
+                && lastReleased.ack.equals(ack)
+                && lastReleased.freshMillis > now - limitMillis / CHECKS_PER_LIMIT) {
+            checks.freshMillis = lastReleased.freshMillis;
+            checks.begunMillis = now;
+        }
+        return checks;
     }
 
     private void release(Limit limit) {
@@ -199,7 +213,8 @@ public final class StalenessFeed {
             checks.limits.remove(limit.millis);
             isLastOfAck = checks.limits.isEmpty();
             if (isLastOfAck) {
-                checksByAck.remove(checks.ack);
+                checksByAck.remove(checks.ack, checks);
+                lastReleased = checks;
             }
         }
         loop.submit(() -> {
@@ -253,7 +268,7 @@ public final class StalenessFeed {
         limits.stream()
                 .map(limit -> limit.checks)
                 .distinct()
-                .forEach(checks -> beginIfDue(checks, now, Math.min(2 * intervalMillis, MAX_PATIENCE_MILLIS)));
+                .forEach(checks -> beginIfDue(checks, now, INTERVALS_UNTIL_LATE * intervalMillis));
         long nextMillis = limits.stream()
                 .mapToLong(limit -> limit.baseMillis() + limit.millis + 1)
                 .filter(staleMillis -> staleMillis > now)
@@ -263,10 +278,10 @@ public final class StalenessFeed {
     }
 
     /** The predicate of an {@code Ack} is code of the application, so a check is subscribed to outside the loop. */
-    private void beginIfDue(Checks checks, long now, long patienceMillis) {
+    private void beginIfDue(Checks checks, long now, long lateMillis) {
         if (checks.running == null && checks.begunMillis < tickMillis) {
             checks.begunMillis = now;
-            checks.running = quorums.awaitFreshness(checks.ack, now, patienceMillis)
+            checks.running = quorums.awaitFreshness(checks.ack, now, lateMillis)
                     .subscribeOn(loop.delivery())
                     .subscribe(
                             null,
@@ -275,18 +290,22 @@ public final class StalenessFeed {
         }
     }
 
-    /** A node that is cut off forgets the failed members after a while. They still count here until one returns. */
+    /** A node that is cut off forgets the failed members after a while, or has never met them. They still count. */
     private void onSuccess(Checks checks, long begunMillis) {
         checks.running = null;
-        if (health.current().state() != Health.State.ISOLATED
+        if (!health.mayBeCutOff()
                 || Access.parts(checks.ack, AckParts.class).quorum().isMetAlone()) {
             checks.freshMillis = begunMillis;
         }
         update();
     }
 
-    private static void onFailure(Checks checks, Throwable failure) {
+    /** A subscriber that retries gets checks of its own, which have not failed. */
+    private void onFailure(Checks checks, Throwable failure) {
         if (!(failure instanceof NodeClosedException)) {
+            synchronized (this) {
+                checksByAck.remove(checks.ack, checks);
+            }
             checks.failure.fail(failure);
         }
     }

@@ -136,6 +136,11 @@ public final class LackingWrites implements WriteTransfer {
     }
 
     @Override
+    public void look(NodeId peer, OpenTopic topic) {
+        syncs.with(peer).waiting().wantLook(topic.name());
+    }
+
+    @Override
     public void fetchFromOrigin(OpenTopic topic, Version version) {
         syncs.fetchFromOrigin(topic, version);
     }

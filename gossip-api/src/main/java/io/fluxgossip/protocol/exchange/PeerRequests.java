@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The requests that wait for one peer, which is sent one exchange at a time. When its {@link PeerSync} is idle, the
@@ -38,6 +39,13 @@ final class PeerRequests {
     private final SyncParts parts;
     private final Set<HistoryId> missing = new SparseSet<>();
     private final Set<String> wantedDigests = new SparseSet<>();
+
+    /** Those of {@link #wantedDigests} from which no transfer is to follow. */
+    private final Set<String> wantedLooks = new SparseSet<>();
+
+    /** The topics of the exchange in progress that are only looked at. */
+    private Set<String> looks = Set.of();
+
     private final DueTopics dueTopics = new DueTopics();
     private final Set<String> visiting = new SparseSet<>();
     private final Alarm retry;
@@ -63,7 +71,16 @@ final class PeerRequests {
     /** Asks for the peer's digest of a topic at the end of this input, together with other topics. */
     void wantDigest(String topic) {
         wantedDigests.add(topic);
+        wantedLooks.remove(topic);
         parts.context().defer(FollowUp.FETCHES);
+    }
+
+    /** Like {@link #wantDigest}, but what differs is left to pushes and regular exchanges. */
+    void wantLook(String topic) {
+        if (!wantedDigests.contains(topic)) {
+            wantDigest(topic);
+            wantedLooks.add(topic);
+        }
     }
 
     /** Compares a topic at once, and again later if a report that it is closed may overtake that. */
@@ -160,8 +177,14 @@ final class PeerRequests {
                     .toList();
             sync.send(sync.firstThatFit(all), Summary.NONE);
             List<String> requested = requestedTopics();
+            looks = requested.stream()
+                    .filter(wantedLooks::contains)
+                    .filter(topic -> !dueTopics.due().contains(topic))
+                    .collect(Collectors.toSet());
             requested.forEach(wantedDigests::remove);
-            dueTopics.onRequested(requested);
+            requested.forEach(wantedLooks::remove);
+            dueTopics.onRequested(
+                    requested.stream().filter(topic -> !looks.contains(topic)).toList());
         }
     }
 
@@ -204,6 +227,13 @@ final class PeerRequests {
         return dueTopics.onAnswered();
     }
 
+    /** Removes and returns the topics that the exchange in progress only looks at. */
+    Set<String> takeLooks() {
+        Set<String> taken = looks;
+        looks = Set.of();
+        return taken;
+    }
+
     void armRetry() {
         retry.arm(sync.usualAnswerMillis());
     }
@@ -233,6 +263,7 @@ final class PeerRequests {
         dueTopics.forget(topic);
         visiting.remove(topic);
         wantedDigests.remove(topic);
+        wantedLooks.remove(topic);
         missing.removeIf(history -> history.topic().equals(topic));
     }
 }

@@ -310,6 +310,11 @@ public final class PeerSync implements Conversation {
         return extras == null ? Set.of() : extras.waiting.onAnswer();
     }
 
+    /** See {@link PeerRequests#takeLooks}. */
+    Set<String> takeLooks() {
+        return extras == null ? Set.of() : extras.waiting.takeLooks();
+    }
+
     /**
      * Completes the processing of an answer. Returns the follow-up requests that may be sent now: all of them, or none
      * if they have to wait for sketches.
@@ -334,6 +339,7 @@ public final class PeerSync implements Conversation {
         parts.links().renewIfSilent(peer(), sentMillis);
         summaryBackoff.abandonRound();
         waiting().dueTopics().onUnanswered();
+        waiting().takeLooks();
         for (String topic : parts.sources().fetchedWithoutStream(this)) {
             waiting().dueTopics().add(topic);
             parts.sources().release(topic, this);

@@ -223,6 +223,7 @@ public final class Confirmations {
 
     /** Stops asking the members that have departed. */
     public void onMembersChanged() {
+        machines.onMembersChanged();
         states.removeAll(subject -> !roster.present().contains(subject.member()));
         waits.values().forEach(wait -> wait.wake.run());
     }

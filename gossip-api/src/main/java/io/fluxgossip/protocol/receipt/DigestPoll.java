@@ -3,15 +3,18 @@ package io.fluxgossip.protocol.receipt;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Inquiry;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +24,19 @@ import org.jspecify.annotations.Nullable;
  * never gives up on a member.
  *
  * <p>It asks each member for its digest and the sum of its state, waits until this node covers that digest, and then
- * checks the sum ({@link PeerState#isProvenBy}). Sums prove nothing about a member that is full or far behind, or whose
- * state has gaps. So the question is repeated, and after some time an inquiry compares the keys as well.
+ * checks the sum ({@link PeerState#isProvenBy}). The writes are left to arrive as they would without a check, along
+ * zones and topologies, and are fetched only if they are late.
+ *
+ * <p>Sums prove nothing about a member that is full or far behind, or whose state has gaps. Unless its digest is enough
+ * ({@link ProvenMembers}), the question is repeated, and after some time an inquiry compares the keys as well.
  */
 final class DigestPoll extends Poll {
 
-    /** Time after which a member is first asked again. It doubles with each question, up to the patience. */
+    /** Time after which a member is first asked again if there is nothing to wait for. It doubles each time. */
     private static final long RETRY_MILLIS = 500;
+
+    /** Longest time until a question is repeated, or keys are compared. */
+    private static final long MAX_PATIENCE_MILLIS = 10_000;
 
     /** Factor by which the patience grows while a backlog is arriving, from which further digests would take room. */
     private static final int PATIENCE_IN_TRANSFER = 4;
@@ -45,14 +54,28 @@ final class DigestPoll extends Poll {
     /** The members that are being asked and have not confirmed. */
     private final Map<NodeId, Proof> proofs = new LinkedHashMap<>();
 
+    /** The members whose confirmation depends on that of all others. */
+    private final Set<NodeId> confirmedByDigest = new HashSet<>();
+
     /**
      * The terms of one check.
      *
      * @param sinceMillis the time from which on the states of members count
-     * @param patienceMillis the time after which keys are compared with the members whose sums have proven nothing
+     * @param lateMillis the time after which writes that have not arrived are fetched
+     * @param needsAll whether the check succeeds only if all holders confirm
      * @param startsWithKeys selects the members with which keys are compared at once
      */
-    record Terms(long sinceMillis, long patienceMillis, Predicate<NodeId> startsWithKeys) {}
+    record Terms(
+            long sinceMillis,
+            long lateMillis,
+            boolean needsAll,
+            ProvenMembers proven,
+            Predicate<NodeId> startsWithKeys) {
+
+        long patienceMillis() {
+            return Math.min(lateMillis, MAX_PATIENCE_MILLIS);
+        }
+    }
 
     /** What one member has been asked, and has answered. */
     private static final class Proof {
@@ -93,8 +116,16 @@ final class DigestPoll extends Poll {
         wake.run();
     }
 
+    /** A member that drops out of the check may have left writes with those that lag, so they are asked again. */
     @Override
     void stop(NodeId member) {
+        if (proofs.containsKey(member)) {
+            endProof(member);
+            forget(confirmedByDigest::remove);
+        }
+    }
+
+    private void endProof(NodeId member) {
         proofs.remove(member);
         keys.forget(member::equals);
         if (proofs.isEmpty()) {
@@ -102,6 +133,11 @@ final class DigestPoll extends Poll {
             waits.cancel(wake);
             task.cancel();
         }
+    }
+
+    @Override
+    boolean wantsWritesAtOnce() {
+        return false;
     }
 
     /** Records the answer to an exchange of this node. A request of a peer would not show how old its state is. */
@@ -134,7 +170,10 @@ final class DigestPoll extends Poll {
         Receipt byDigest = takeCoveredStates(member, proof);
         Receipt byKeys = keys.answerOf(member);
         if (byDigest == Receipt.HELD || byKeys == Receipt.HELD) {
-            stop(member);
+            endProof(member);
+            if (!confirmedByDigest.contains(member)) {
+                terms.proven().add(member, terms.sinceMillis());
+            }
             record(member, Receipt.HELD);
         } else if (byDigest == Receipt.NOT_OPEN
                 || byKeys == Receipt.NOT_OPEN
@@ -161,7 +200,14 @@ final class DigestPoll extends Poll {
         }
         proof.oldest = isNewestCovered ? null : newest;
         proof.newest = null;
-        return isProven(oldest) || (newest != null && isProven(newest)) ? Receipt.HELD : Receipt.BEHIND;
+        if (isProven(oldest) || (newest != null && isProven(newest))) {
+            return Receipt.HELD;
+        }
+        if (isDigestEnough(member, isNewestCovered ? Objects.requireNonNull(newest) : oldest)) {
+            confirmedByDigest.add(member);
+            return Receipt.HELD;
+        }
+        return Receipt.BEHIND;
     }
 
     private boolean isCovered(PeerState state) {
@@ -178,14 +224,33 @@ final class DigestPoll extends Poll {
         return areFingerprintsEqual || (!replica.hasRefusedWrites() && state.isProvenBy(replica));
     }
 
+    /**
+     * Applies only to a member that lags. If the sum of another one differs, this node may be the one that is wrong.
+     */
+    private boolean isDigestEnough(NodeId member, PeerState covered) {
+        Digest digest = covered.digest();
+        if (digest == null
+                || covered.isDiverged()
+                || replica.hasRefusedWrites()
+                || topic.droppedValues().areDue()) {
+            return false;
+        }
+        long lateWallMillis = context.wallMillis() - terms.patienceMillis();
+        return terms.needsAll()
+                && terms.proven().contains(member)
+                && replica.expectedPeerState().sharedUpTo(digest) >> Version.COUNTER_BITS < lateWallMillis;
+    }
+
     // Questions
 
     private void askIfDue(NodeId member, Proof proof, boolean isCatchingUp) {
         boolean startsWithKeys = !topic.mayRead(member)
                 || (!replica.hasRefusedWrites() && terms.startsWithKeys().test(member));
         if (!startsWithKeys && isDueElseWakeAt(nextQuestionMillis(proof, isCatchingUp))) {
-            if (!isAskedByOtherPoll(member, proof)) {
+            if (context.nowMillis() >= terms.sinceMillis() + terms.lateMillis()) {
                 transfer.compare(member, topic);
+            } else if (!isAskedByOtherPoll(member, proof)) {
+                transfer.look(member, topic);
             }
             proof.askedMillis = context.nowMillis();
             proof.questions++;
@@ -203,10 +268,12 @@ final class DigestPoll extends Poll {
         if (isCatchingUp) {
             return lastMillis + PATIENCE_IN_TRANSFER * terms.patienceMillis();
         }
-        return proof.questions == 0
-                ? lastMillis
-                : lastMillis
-                        + Math.min(terms.patienceMillis(), RETRY_MILLIS << Math.min(Integer.SIZE, proof.questions - 1));
+        if (proof.questions == 0) {
+            return lastMillis;
+        }
+        long retryMillis =
+                proof.oldest != null ? Long.MAX_VALUE : RETRY_MILLIS << Math.min(Integer.SIZE, proof.questions - 1);
+        return lastMillis + Math.min(terms.patienceMillis(), retryMillis);
     }
 
     /** Checks for different quorums begin together, and all of them are passed each answer. */

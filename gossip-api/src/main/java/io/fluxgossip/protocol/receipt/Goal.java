@@ -45,14 +45,13 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
      * This node holds what a quorum of the selected members has held at some time since {@code sinceMillis}. Null
      * selects all.
      *
-     * @param patienceMillis the time after which keys are compared with members whose digests have proven nothing
+     * @param lateMillis the time after which writes that have not arrived are fetched
      */
     public static Goal freshness(
-            String topic, Quorum quorum, @Nullable Set<NodeId> selected, long sinceMillis, long patienceMillis) {
+            String topic, Quorum quorum, @Nullable Set<NodeId> selected, long sinceMillis, long lateMillis) {
         return new Goal(
                 topic,
-                (machines, wait, open) ->
-                        machines.freshness(wait, open, quorum, selected, sinceMillis, patienceMillis));
+                (machines, wait, open) -> machines.freshness(wait, open, quorum, selected, sinceMillis, lateMillis));
     }
 
     /** This node holds what the other holders hold. They are asked only after {@code askAfterMillis}. */

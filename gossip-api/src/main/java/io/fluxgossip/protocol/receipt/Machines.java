@@ -72,6 +72,14 @@ final class Machines {
         return waitsByTopic.get(topic);
     }
 
+    void onMembersChanged() {
+        for (TopicWaits topic : waitsByTopic.values()) {
+            if (topic.proven != null) {
+                topic.proven.onMembersChanged(roster.present().all(), context.nowMillis());
+            }
+        }
+    }
+
     void onTopicClosed(String topic) {
         Optional.ofNullable(waitsByTopic.remove(topic)).ifPresent(TopicWaits::close);
     }
@@ -130,13 +138,20 @@ final class Machines {
             Quorum quorum,
             @Nullable Set<NodeId> selected,
             long sinceMillis,
-            long patienceMillis) {
+            long lateMillis) {
         List<NodeId> present = roster.present().all();
         boolean usesKeys = !links.canKeep(present.size())
                 && !present.stream().filter(roster::isAlive).allMatch(links::isConnected)
                 && areKeysCheapToCompare(topic.open);
-        DigestPoll.Terms terms =
-                new DigestPoll.Terms(sinceMillis, patienceMillis, member -> usesKeys && !links.isConnected(member));
+        if (topic.proven == null) {
+            topic.proven = new ProvenMembers(present);
+        }
+        DigestPoll.Terms terms = new DigestPoll.Terms(
+                sinceMillis,
+                lateMillis,
+                selected == null && quorum.needsAll(),
+                topic.proven,
+                member -> usesKeys && !links.isConnected(member));
         Poll poll = new DigestPoll(context, agenda, topic, states, transfer, terms, wait.wake);
         return new StateQuorum(
                 wait,

@@ -24,6 +24,11 @@ abstract class Poll {
 
     abstract void stop(NodeId member);
 
+    /** Returns whether the caller waits for writes to arrive, so that a member that is asked should exchange them. */
+    boolean wantsWritesAtOnce() {
+        return true;
+    }
+
     /** Asks a present member, unless it was asked before, and returns its latest answer. */
     final Receipt ask(NodeId member) {
         if (answers.putIfAbsent(member, Receipt.NO_ANSWER) == null) {

@@ -50,6 +50,11 @@ public record Quorum(IntUnaryOperator needed, boolean countsSelf, boolean holder
         return orAlone || neededOf(1) == 0;
     }
 
+    /** Returns whether this quorum needs each member that counts, however many there are. */
+    boolean needsAll() {
+        return neededOf(Integer.MAX_VALUE) == Integer.MAX_VALUE;
+    }
+
     /** Whether a member that gives this answer counts. */
     public boolean countsWith(Receipt answer) {
         return !holdersOnly || answer != Receipt.NOT_OPEN;

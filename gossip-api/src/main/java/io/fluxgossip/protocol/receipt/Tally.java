@@ -135,7 +135,7 @@ final class Tally {
 
     /** Without pushes, these few members would be no more likely than the others to receive the writes soon. */
     private void askOneOfFew(NodeId member) {
-        if (!topic.mode().pushes() && poll.answers.size() < FEW_MEMBERS) {
+        if (poll.wantsWritesAtOnce() && !topic.mode().pushes() && poll.answers.size() < FEW_MEMBERS) {
             transfer.compare(member, topic);
         }
         poll.ask(member);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The state of confirmations that belongs to one open topic, and the tasks that wait for its writes. */
 final class TopicWaits {
@@ -24,6 +25,10 @@ final class TopicWaits {
     final Set<DigestPoll> digestPolls = new LinkedHashSet<>();
 
     final CollectorChoice collectors;
+
+    /** Null until the first check of staleness. */
+    @Nullable
+    ProvenMembers proven;
 
     private final Agenda.Task check;
     private final Set<Runnable> onNextChange = new LinkedHashSet<>();

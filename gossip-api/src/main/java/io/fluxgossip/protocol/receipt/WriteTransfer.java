@@ -24,6 +24,9 @@ public interface WriteTransfer {
     /** Starts an exchange that asks a peer for its digest, as soon as the peer is connected and no other one runs. */
     void compare(NodeId peer, OpenTopic topic);
 
+    /** Like {@link #compare}, but no entries are transferred because of the answer. */
+    void look(NodeId peer, OpenTopic topic);
+
     /** Requests a write from its origin if the topic does not push, instead of leaving it to the next exchanges. */
     void fetchFromOrigin(OpenTopic topic, Version version);
 
