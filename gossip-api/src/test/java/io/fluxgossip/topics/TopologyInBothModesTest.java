@@ -139,13 +139,45 @@ class TopologyInBothModesTest {
         assertThat(timeOfAWriteFromEndToEnd()).isLessThan(ofSeconds(15));
     }
 
-    @Test
-    void neighboursThatCannotReachEachOtherAreBypassed() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void neighboursThatCannotReachEachOtherAreBypassed(boolean isSilent) {
         start(1, LINE.mode(ASYNC));
-        cluster.cut(List.of("n3"), List.of("n4"));
+        if (isSilent) {
+            cluster.cutSilently(List.of("n3"), List.of("n4"));
+        } else {
+            cluster.cut(List.of("n3"), List.of("n4"));
+        }
         cluster.advance(ofSeconds(5));
 
-        assertThat(timeOfAWriteFromEndToEnd()).isLessThan(ofSeconds(15));
+        for (int i = 0; i < 5; i++) {
+            assertThat(timeOfAWriteFromEndToEnd()).isLessThan(ofSeconds(15));
+        }
+    }
+
+    @Test
+    void starInAsyncModeNeedsTwoIntervalsHoweverManyLeavesItHas() {
+        cluster.close();
+        cluster = SimulatedCluster.of(30, 1);
+        topics = cluster.topics(PLAIN.mode(ASYNC).topology(Topology.star()));
+        cluster.advance(ofSeconds(60));
+        topics.get(7).put("k", "1").subscribe();
+
+        assertThat(cluster.runUntilConverged()).isLessThan(ofSeconds(3));
+    }
+
+    @Test
+    void checksOfStalenessKeepThePaths() {
+        start(1, LINE.mode(ASYNC));
+        List<Boolean> stale = new ArrayList<>();
+        for (Topic<String, String> topic : topics) {
+            topic.staleAfter(ofSeconds(30), Ack.holders()).subscribe(stale::add);
+            cluster.advance(ofMillis(600));
+        }
+        write(120, topics);
+
+        assertThat(stale).hasSize(6).containsOnly(false);
+        assertThat((double) betweenNeighbours / entries).isGreaterThan(0.9);
     }
 
     @Test

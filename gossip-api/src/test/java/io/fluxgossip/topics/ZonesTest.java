@@ -12,6 +12,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
@@ -27,6 +28,7 @@ import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -255,13 +258,14 @@ class ZonesTest {
         cluster.advance(ofSeconds(60));
         String relay = relays.keySet().iterator().next();
         on("a0").put("second", "1").subscribe();
-        cluster.advance(ofMillis(1_500));
+        cluster.advance(ofMillis(1_200));
 
-        // The check is an exchange of the writer with its relay alone.
-        on("a0").staleAfter(ofSeconds(600), Ack.members(member -> member.name().equals(relay)))
-                .next()
+        // With so short a limit, the check soon becomes an exchange of the writer with its relay alone.
+        on(relay)
+                .staleAfter(ofMillis(400), Ack.members(member -> member.name().equals("a0")))
+                .takeUntil(isStale -> !isStale)
                 .subscribe();
-        cluster.advance(PROMPT);
+        cluster.advance(ofMillis(320));
         assertThat(on(relay).containsKey("second")).isTrue();
         cluster.advance(ofMillis(500));
 
@@ -342,6 +346,38 @@ class ZonesTest {
         assertThat(relays).containsOnlyKeys("b3");
     }
 
+    @Test
+    void checksOfStalenessLeaveWritesInTheirWindowToTheirRelays() {
+        start(4, name -> SPEC.mode(Mode.sync(ofMillis(500))), node -> node);
+        for (Topic<String, String> topic : topics.values()) {
+            topic.staleAfter(ofSeconds(30), Ack.holders()).subscribe();
+            cluster.advance(ofMillis(300));
+        }
+        for (int i = 0; i < 400; i++) {
+            lackingAfterWrite("abc".charAt(i % 3) + "" + i % 4, ofMillis(50));
+        }
+
+        assertThat((double) crossings / keys).isLessThan(2.5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void relayThatIsCutOffFromItsWriterOrItsZoneIsReplaced(boolean isFromWriter) {
+        start(4);
+        String relay = relayOf("a0", "b");
+        List<String> others = Stream.of("b0", "b1", "b2", "b3")
+                .filter(name -> !name.equals(relay))
+                .toList();
+        cluster.cutSilently(List.of(relay), isFromWriter ? List.of("a0") : others);
+        cluster.advance(ofSeconds(30));
+
+        long late = IntStream.range(0, 200)
+                .filter(write -> !Collections.disjoint(lackingAfterWrite("a0", ofMillis(100)), others))
+                .count();
+
+        assertThat(late).isLessThan(10);
+    }
+
     static Stream<TopicSpec<String, String>> specsThatDoNotRelay() {
         return Stream.of(SPEC.mode(Mode.async(ofSeconds(1))), SPEC.dissemination(Dissemination.direct()));
     }
@@ -400,6 +436,22 @@ class ZonesTest {
         }
 
         assertThat(late).isLessThanOrEqualTo(6);
+    }
+
+    @Test
+    void nodeWithSeedsOfItsOwnZoneFetchesTheTopicThere() {
+        start(3);
+        on("a0").putAll(Flux.range(0, 5_000).map(key -> Map.entry("old" + key, "x".repeat(100))))
+                .subscribe();
+        settle();
+
+        Topic<String, String> joining = add(
+                        "b3", node -> node.seeds(Seeds.fixed(cluster.node("b0").address())))
+                .topic(SPEC);
+        cluster.runUntil(joining.ready().toFuture()::isDone);
+
+        assertThat(joining.size()).isEqualTo(5_000);
+        assertThat(crossings).isZero();
     }
 
     @Test

@@ -164,7 +164,7 @@ final class ByClusterSize extends Strategy {
 
     @Override
     boolean canRelay() {
-        return true;
+        return !byZone.isCutOffFromZone();
     }
 
     @Override

@@ -127,11 +127,11 @@ final class ByZone extends Strategy {
         return new Route(relays, direct);
     }
 
-    /** Returns the first member that can relay, preferring connected ones, and among those known holders. */
+    /** Returns the first member that can relay, preferring those that answer, and among those known holders. */
     private @Nullable NodeId chooseRelay(List<NodeId> zone) {
         NodeId connected = null;
         for (NodeId member : zone) {
-            if (links.isConnected(member) && mayRelay(member)) {
+            if (links.isAnswering(member) && mayRelay(member)) {
                 if (topic.holders().holds(member)) {
                     return member;
                 }
@@ -208,6 +208,11 @@ final class ByZone extends Strategy {
                 targets.relay(peer, topic, origin, after, changes);
             }
         }
+    }
+
+    /** Returns whether this node reaches none of its zone. If that is one member, the fault is more likely there. */
+    boolean isCutOffFromZone() {
+        return zones().near().size() > 1 && zones().near().stream().noneMatch(links::isAnswering);
     }
 
     private boolean isNear(@Nullable NodeId peer) {

@@ -44,7 +44,7 @@ final class HolderVisits {
     private static final int ROUNDS_PER_NEEDED_DETOUR = 2;
 
     private final CoreContext context;
-    private final Predicate<NodeId> isConnected;
+    private final Predicate<NodeId> isAnswering;
     private final Map<String, Visits> byTopic = new HashMap<>();
 
     /** The visits of one topic. */
@@ -67,8 +67,8 @@ final class HolderVisits {
         }
     }
 
-    HolderVisits(CoreContext context, Predicate<NodeId> isConnected) {
-        this.isConnected = isConnected;
+    HolderVisits(CoreContext context, Predicate<NodeId> isAnswering) {
+        this.isAnswering = isAnswering;
         this.context = context;
     }
 
@@ -129,7 +129,7 @@ final class HolderVisits {
         for (OpenTopic topic : withTopology) {
             List<NodeId> holders = topic.recipients().all();
             boolean isBroken =
-                    topic.hasUnreachedMembers() || !topic.partners().stream().allMatch(isConnected);
+                    topic.hasUnreachedMembers() || !topic.partners().stream().allMatch(isAnswering);
             boolean isDue = turn % (isBroken ? ROUNDS_PER_NEEDED_DETOUR : ROUNDS_PER_DETOUR) == 0;
             if (isDue && !holders.isEmpty() && hasRoom(plan, holders.get(choice % holders.size()))) {
                 plan.add(holders.get(choice % holders.size()), topic);
@@ -140,11 +140,13 @@ final class HolderVisits {
     /**
      * Returns whether a topic needs a visit in each round. That is so for an observer, which no member visits, and if
      * neither pushes nor the visits of the other holders are sure to bring the updates. With a topology, only visits
-     * repair lost pushes and spread the agreement.
+     * repair lost pushes, spread the agreement, and carry the updates of async mode.
      */
     private boolean isEager(Visits visits) {
         OpenTopic topic = visits.topic;
-        if (context.isObserver() || (topic.hasTopology() && topic.agreement().hasAnySubscriber())) {
+        if (context.isObserver()
+                || (topic.hasTopology()
+                        && (!topic.mode().pushes() || topic.agreement().hasAnySubscriber()))) {
             return true;
         }
         return (topic.hasTopology() || !topic.arePushesEnough())

@@ -208,8 +208,8 @@ public final class PeerSyncs implements PullRequests {
                 && version.millis() <= context.wallMillis() + MAX_AWAITED_AHEAD_MILLIS;
     }
 
-    boolean isConnected(NodeId peer) {
-        return links.isConnected(peer);
+    boolean isAnswering(NodeId peer) {
+        return links.isAnswering(peer);
     }
 
     boolean isConnectedOrMember(NodeId peer) {

@@ -69,7 +69,7 @@ public final class Rounds {
             PushTargets pushTargets,
             HolderReports holders) {
         this.holders = holders;
-        this.visits = new HolderVisits(context, syncs::isConnected);
+        this.visits = new HolderVisits(context, syncs::isAnswering);
         this.context = context;
         this.topics = topics;
         this.selection = selection;

@@ -114,6 +114,12 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return up(peer) != null;
     }
 
+    /** Returns whether a peer is connected, and has not fallen silent on that connection. */
+    public boolean isAnswering(NodeId peer) {
+        PeerLink link = up(peer);
+        return link != null && !link.isSilent();
+    }
+
     /** Returns the link to a peer in any phase; null if there is none. */
     public @Nullable PeerLink find(NodeId peer) {
         return links.get(peer);
@@ -292,7 +298,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
      */
     public void renewIfSilent(NodeId peer, long sinceMillis) {
         PeerLink link = up(peer);
-        if (link != null && link.tryRenew(sinceMillis, context.nowMillis())) {
+        if (link == null) {
+            return;
+        }
+        link.onUnanswered(sinceMillis);
+        if (link.tryRenew(context.nowMillis())) {
             context.add(new Effect.Renew(peer, nodes.addressOf(peer)));
         }
     }

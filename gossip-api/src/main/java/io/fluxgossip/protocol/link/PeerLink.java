@@ -44,6 +44,7 @@ public final class PeerLink {
     private Phase phase = Phase.NEW;
     private boolean isOutgoing;
     private boolean isInitialSyncBegun;
+    private boolean isSilent;
     private int largestEntry = Integer.MAX_VALUE;
     private long openedMillis;
     private long usedMillis;
@@ -120,7 +121,7 @@ public final class PeerLink {
 
     void onOpened(long nowMillis) {
         openedMillis = nowMillis;
-        receivedMillis = nowMillis;
+        onReceived(nowMillis);
         usedMillis = nowMillis;
     }
 
@@ -139,6 +140,17 @@ public final class PeerLink {
     /** Records that a message, or a part of one, has arrived. */
     public void onReceived(long nowMillis) {
         receivedMillis = nowMillis;
+        isSilent = false;
+    }
+
+    /** Records that a request has had no answer. */
+    void onUnanswered(long sentMillis) {
+        isSilent = receivedMillis <= sentMillis;
+    }
+
+    /** Returns whether nothing has arrived since a request that has had no answer. */
+    boolean isSilent() {
+        return isSilent;
     }
 
     /** Records a message that only says that the peer is up, as it sends them while it receives a long message. */
@@ -150,12 +162,9 @@ public final class PeerLink {
         return nowMillis - signOfLifeMillis < RECEIVING_MILLIS;
     }
 
-    /**
-     * Returns whether nothing has arrived since that time and no replacement has just been dialled, and records one if
-     * so.
-     */
-    boolean tryRenew(long silentSinceMillis, long nowMillis) {
-        boolean isDue = receivedMillis <= silentSinceMillis && nowMillis - renewedMillis >= RENEWAL_MILLIS;
+    /** Returns whether the connection is silent and no replacement has just been dialled, and records one if so. */
+    boolean tryRenew(long nowMillis) {
+        boolean isDue = isSilent && nowMillis - renewedMillis >= RENEWAL_MILLIS;
         if (isDue) {
             renewedMillis = nowMillis;
         }
