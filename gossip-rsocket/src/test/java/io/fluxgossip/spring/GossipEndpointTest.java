@@ -57,6 +57,30 @@ class GossipEndpointTest {
         });
     }
 
+    @Test
+    void endpointShowsTheZonesOfThisNodeAndOfTheMembers() {
+        exposed().withPropertyValues("fluxgossip.zone=east").run(context -> {
+            GossipNode node = context.getBean(GossipNode.class);
+            try (GossipNode peer = RSocketGossip.cluster("shop")
+                    .zone("west")
+                    .seeds(Seeds.fixed(node.address()))
+                    .startNow(Applications.LIMIT)) {
+                Applications.awaitMet(node, peer);
+
+                String shown = Applications.client(context.getSourceApplicationContext())
+                        .get()
+                        .uri("/actuator/gossip")
+                        .responseContent()
+                        .aggregate()
+                        .asString()
+                        .block(Applications.LIMIT);
+
+                assertThat(shown).containsSubsequence("\"zone\":\"east\"", "\"members\"", "\"zone\":\"west\"");
+                assertThat(peer.currentMembers().get(0).zone()).contains("east");
+            }
+        });
+    }
+
     private static int switchToAsync(HttpClient client, String topic) {
         return client.headers(headers -> headers.set("Content-Type", "application/json"))
                 .post()
