@@ -75,7 +75,7 @@
     <!-- Not 2.5.250, which damages files when it opens them again: github.com/h2database/h2database/issues/4387. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
 
-    <!-- Which tests run, and how: the fast tier. The profiles below change that; see CONTRIBUTING.md. -->
+    <!-- Which tests run, and how: the fast tier. The profiles below change that; see docs/internals/testing.md. -->
     <gossip.tier>fast</gossip.tier>
     <excludedGroups>long | slow</excludedGroups>
     <!-- Each fork loads all classes again, so only modules whose tests wait or are many set more than one. With several
@@ -610,7 +610,7 @@
             <failOnWarnings>true</failOnWarnings>
             <overview>${maven.multiModuleProjectDirectory}/docs/overview.html</overview>
             <!-- All packages that the module descriptors do not export; .ci/run compares. -->
-            <excludePackageNames>*.access:*.codec:*.node:*.node.*:*.protocol:*.protocol.broadcast:*.protocol.context:*.protocol.event:*.protocol.exchange:*.protocol.link:*.protocol.membership:*.protocol.merge:*.protocol.receipt:*.protocol.sketch:*.protocol.store:*.protocol.table:*.protocol.topic:*.simulation:*.time:*.rsocket.wire:*.rsocket.encryption</excludePackageNames>
+            <excludePackageNames>*.access:*.codec:*.node:*.node.*:*.protocol:*.protocol.broadcast:*.protocol.context:*.protocol.event:*.protocol.exchange:*.protocol.link:*.protocol.membership:*.protocol.merge:*.protocol.receipt:*.protocol.sketch:*.protocol.store:*.protocol.table:*.protocol.topic:*.simulation:*.spring.settings:*.time:*.rsocket.wire:*.rsocket.encryption</excludePackageNames>
             <skippedModules>simulator,gossip-examples,spring-shop,compatibility,benchmarks</skippedModules>
           </configuration>
         </plugin>

@@ -455,7 +455,7 @@ public final class Main {
             @Option(
                             names = "--picture",
                             paramLabel = "<file>",
-                            defaultValue = "docs/reference/thin-line.svg",
+                            defaultValue = "docs/internals/thin-line.svg",
                             description = "File of the picture (default: ${DEFAULT-VALUE}).")
                     Path picture)
             throws IOException {
