@@ -15,14 +15,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A replicated map. This node holds all entries, every node can write, and the last writer wins. Safe to use from any
- * thread.
+ * A map that all instances of a service share, for state such as flags, presence or prices. Each node holds a whole
+ * copy, reads it without waiting and may write it, and the last write of a key wins everywhere. Get one from {@link
+ * GossipNode#topic(TopicSpec)}. Safe to use from any thread.
  *
  * <pre>{@code
  * Topic<String, String> flags = node.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
  * flags.view().value("search").subscribe(value -> apply(value.orElse("off")));
  * flags.put("search", "on").subscribe();
  * }</pre>
+ *
+ * <p>Compose its entries with {@link #view()}, choose how updates travel with {@link #switchTo}, and subscribe to what
+ * all members hold with {@link #converged(Ack)}.
  *
  * <p>A write starts with the subscription, and each subscription writes again. It completes when this node has applied
  * the write; other nodes receive it as the {@linkplain io.fluxgossip.model.Mode mode} says. If it fails with a {@link
@@ -78,7 +82,8 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      * node. Keep what any instance may change in a second topic instead, and join the views of both.
      *
      * @param change receives null if the key has no value, and returns null to delete it. May be called several times,
-     *     on the thread that subscribes or on one of the node
+     *     on the thread that subscribes or on one of the node. After 10,000 repetitions the call fails with a {@link
+     *     io.fluxgossip.model.WriteConflictException}
      * @return emits the version of the write; completes empty if there was no value and the function returned none
      */
     Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change);

@@ -66,6 +66,12 @@ public final class LogLines implements AutoCloseable {
                         .count();
     }
 
+    /** Returns the lines of all levels. */
+    public List<String> all() {
+        return new ArrayList<>(lines.list)
+                .stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
     public List<String> warnings() {
         return events().map(ILoggingEvent::getFormattedMessage).toList();
     }

@@ -108,10 +108,10 @@ class DocsTest {
     @Test
     void examplesOfViewsMatchTestedCode() throws IOException {
         assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/views.md"))))
-                .hasSize(7)
+                .hasSize(8)
                 .allMatch(code -> code.lines().count() <= 5)
                 .map(DocsTest::withoutSpacing)
-                .isEqualTo(regions("ComposingStreamsTest", "docs").stream()
+                .containsAll(regions("ComposingStreamsTest", "docs").stream()
                         .map(DocsTest::withoutSpacing)
                         .toList());
     }
@@ -120,7 +120,7 @@ class DocsTest {
     void theExamplesOfEventsAreTheCodeThatRuns() throws IOException {
         assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/events.md"))))
                 .map(code -> code.replaceAll("\\s", ""))
-                .isEqualTo(Stream.of("EventsPageTest", "../../spring/manual/EventsPageBeansTest")
+                .containsAll(Stream.of("EventsPageTest", "../../spring/manual/EventsPageBeansTest")
                         .flatMap(DocsTest::docsRegions)
                         .map(code -> code.replaceAll("\\s", ""))
                         .toList());
@@ -135,12 +135,27 @@ class DocsTest {
     }
 
     @Test
-    void recipeForZonesIsTheCodeThatRuns() throws IOException {
-        assertThat(blocks(Files.readString(ROOT.resolve("docs/reference/modes.md"))))
-                .map(DocsTest::withoutSpacing)
-                .containsAll(docsRegions("ZonesRecipeTest")
-                        .map(DocsTest::withoutSpacing)
-                        .toList());
+    void eachExampleOfTheReferenceIsInATestOrAnExampleProgram() throws IOException {
+        StringBuilder tested = new StringBuilder();
+        for (String folder :
+                List.of("gossip-rsocket/src/test", "gossip-examples/src/test", "gossip-examples/spring-shop/src")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+                for (Path file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                    tested.append(withoutSpacing(Files.readString(file)));
+                }
+            }
+        }
+        try (Stream<Path> reference = Files.list(ROOT.resolve("docs/reference"))) {
+            for (Path page : Stream.concat(reference, Stream.of(ROOT.resolve("docs/guide/zones.md")))
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList()) {
+                assertThat(blocks(Files.readString(page)))
+                        .as("examples of %s that no test has", page)
+                        .filteredOn(code -> tested.indexOf(withoutSpacing(code)) < 0)
+                        .isEmpty();
+            }
+        }
     }
 
     /** Returns the sources of the published modules, with the parts of concatenated texts joined. */

@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.manual;
+package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,13 +18,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The topology of the manual sends a write into each other zone once, also after a gateway has crashed. */
-class ZonesRecipeTest {
+/**
+ * A topology that reads zones from the names of nodes sends a write into each other zone once, also after a gateway has
+ * crashed.
+ */
+class GatewayTopologyTest {
 
     private int crossings;
 
     private static TopicSpec<String, String> spec() {
-        // docs begin
+
         Function<String, String> zoneOf = name -> name.substring(0, name.indexOf('-'));
         Topology zones = (self, peers) -> {
             TreeMap<String, String> gateways = new TreeMap<>();
@@ -40,7 +43,7 @@ class ZonesRecipeTest {
         };
         TopicSpec<String, String> prices =
                 TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).dissemination(Dissemination.flood(zones));
-        // docs end
+
         return prices;
     }
 

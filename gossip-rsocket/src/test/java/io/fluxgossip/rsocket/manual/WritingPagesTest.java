@@ -1,0 +1,315 @@
+package io.fluxgossip.rsocket.manual;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
+import io.fluxgossip.Event;
+import io.fluxgossip.EventSpec;
+import io.fluxgossip.EventTopic;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Held;
+import io.fluxgossip.Put;
+import io.fluxgossip.To;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Fsync;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Scope;
+import io.fluxgossip.model.TopicClosedException;
+import io.fluxgossip.model.Topology;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.MergeLaws;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Runs the examples of the pages on topics, merging topics, events, modes, durability, limits and guarantees. */
+class WritingPagesTest extends PageExamples {
+
+    private record Order(String article, int count) {}
+
+    private final List<String> handled = new ArrayList<>();
+
+    private void handle(Order order) {
+        handled.add(order.article());
+    }
+
+    private void reloadFromDatabase() {
+        handled.add("reload");
+    }
+
+    @Test
+    void writesAreReadAtOnce() {
+        // docs begin
+        Topic<String, String> flags = node.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
+        flags.put("dark-mode", "on").block();
+        String now = flags.get("dark-mode");
+        // docs end
+        assertThat(now).isEqualTo("on");
+
+        // docs begin
+        flags.putAll(Map.of("search", "on", "sale", "off")).block();
+        flags.remove("sale").block();
+        // docs end
+        assertThat(flags.keys()).containsOnly("dark-mode", "search");
+
+        // docs begin
+        flags.leave().subscribe();
+        // docs end
+        pass(ofSeconds(20));
+        assertThatThrownBy(() -> flags.put("search", "off").block()).isInstanceOf(TopicClosedException.class);
+    }
+
+    @Test
+    void concurrentWriteIsReported() {
+        List<Topic<String, String>> copies = texts("flags");
+        Topic<String, String> flags = copies.get(0);
+        // docs begin
+        flags.conflicts().subscribe(winner -> log.warn("{} has replaced {}", winner.value(), winner.previous()));
+        // docs end
+        cluster.partition("n2");
+        flags.put("sale", "on").block();
+        pass(ofSeconds(1));
+        copies.get(1).put("sale", "off").block();
+        cluster.heal();
+        pass(ofSeconds(10));
+
+        assertThat(log.all).containsExactly("off has replaced on");
+    }
+
+    @Test
+    void valuesEndWithTheirLifetimeOrOwner() {
+        List<Topic<String, String>> copies = texts("sessions");
+        Topic<String, String> sessions = copies.get(0);
+        // docs begin
+        sessions.put("s-17", "user-1", Put.expiring(ofMinutes(5))).block();
+        // docs end
+        // docs begin
+        sessions.put("s-18", "user-2", Put.owned()).block();
+        // docs end
+
+        pass(ofMinutes(6));
+        assertThat(copies.get(1).keys()).containsOnly("s-18");
+        cluster.crash("n1");
+        pass(ofMinutes(1));
+        assertThat(copies.get(1).keys()).isEmpty();
+    }
+
+    @Test
+    void conditionalWritesSucceed() {
+        Topic<String, String> flags = texts("flags").get(0);
+        // docs begin
+        flags.putIfAbsent("theme", "light").block(); // emits the value that is there, if there is one
+        Version first = flags.put("banner", "sale").block();
+        flags.put("banner", "sold out", Put.ifVersion(first)).block();
+        flags.update("banner", text -> text + "!").block();
+        // docs end
+
+        assertThat(flags.snapshot()).isEqualTo(Map.of("theme", "light", "banner", "sold out!"));
+    }
+
+    @Test
+    void writesWaitForOtherNodes() {
+        List<Topic<String, String>> copies = texts("flags");
+        Topic<String, String> flags = copies.get(0);
+        Topic<String, String> flagsElsewhere = copies.get(1);
+        // docs begin
+        Mono<Version> everywhere = flags.put("dark-mode", "off", Put.heldBy(Ack.holders(), ofSeconds(2)));
+        // docs end
+        assertThat(elementsOf(everywhere)).hasSize(1);
+
+        // docs begin
+        Mono<Held> gone =
+                flags.remove("dark-mode").flatMap(version -> flags.whenHeldBy(version, Ack.holders(), ofSeconds(2)));
+        // docs end
+        assertThat(elementsOf(gone))
+                .singleElement()
+                .matches(held -> held.missing().isEmpty());
+
+        // docs begin
+        String cookie = flags.put("theme", "dark").map(Version::toString).block();
+        Mono<String> theme = flagsElsewhere
+                .await(Version.parse(cookie))
+                .timeout(ofSeconds(2)) // A client can make a version up.
+                .mapNotNull(version -> flagsElsewhere.get("theme"));
+        // docs end
+        assertThat(elementsOf(theme)).containsExactly("dark");
+    }
+
+    @Test
+    void guaranteesHold() {
+        List<Topic<String, String>> copies = texts("flags");
+        Topic<String, String> flags = copies.get(0);
+        // docs begin
+        flags.put("search", "on").block(); // This node reads "on" from here on.
+        Mono<Version> held =
+                flags.put("sale", "on", Put.heldBy(Ack.holders(), ofSeconds(2))); // All holders do once this emits.
+        // docs end
+
+        assertThat(flags.get("search")).isEqualTo("on");
+        assertThat(elementsOf(held.map(version -> copies.get(2).containsKey("sale"))))
+                .containsExactly(true);
+    }
+
+    @Test
+    void maximumIsAMergeFunctionAndASumIsNot() {
+        // docs begin
+        MergeLaws.check(Math::max, List.of(1, 5, 3));
+        // docs end
+
+        assertThatThrownBy(() -> MergeLaws.check(Integer::sum, List.of(1, 5, 3)))
+                .isInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void subtractingOnAnotherNodeDoesNotResetAnExpiringCounter() {
+        // docs begin
+        CounterTopic<String> running =
+                node.topic(TopicSpec.counter("running", Codec.utf8()).owned());
+        CounterTopic<String> logins =
+                node.topic(TopicSpec.counter("logins", Codec.utf8()).expiring(ofHours(1)));
+        // docs end
+        running.add("shop", 1).block();
+        logins.add("user-1", 5).block();
+        CounterTopic<String> elsewhere = cluster.node("n2")
+                .topic(TopicSpec.counter("logins", Codec.utf8()).expiring(ofHours(1)));
+        pass(ofMinutes(10));
+
+        elsewhere.add("user-1", -5).block();
+        assertThat(elsewhere.get("user-1")).isZero();
+        pass(ofMinutes(55));
+
+        assertThat(elsewhere.get("user-1")).isEqualTo(-5);
+        assertThat(running.get("shop")).isOne();
+    }
+
+    @Test
+    void subscriberReloadsAfterMissedEventsAndRecipientsAreSelected() {
+        // docs begin
+        EventSpec<Order> spec = TopicSpec.events("orders", Codec.json(Order.class))
+                .keep(ofSeconds(30))
+                .maxBytes(64 << 20);
+        // docs end
+        EventTopic<Order> elsewhere = cluster.add("shop-2").topic(spec);
+        EventTopic<Order> orders = node.topic(spec);
+        List<Order> ofShop2 = elementsOf(elsewhere.payloads());
+        // docs begin
+        orders.events().subscribe(event -> {
+            if (event instanceof Event.Received<Order> received) {
+                handle(received.payload());
+            } else {
+                reloadFromDatabase(); // Event.Missed or Event.Unreadable
+            }
+        });
+        // docs end
+        pass(ofSeconds(5));
+
+        // docs begin
+        orders.publish(new Order("tea", 2), To.members("shop-2")).subscribe();
+        // docs end
+        pass(ofSeconds(1));
+        assertThat(ofShop2).hasSize(1);
+        elsewhere.publish(new Order("coffee", 1)).block();
+        pass(ofSeconds(1));
+        cluster.partition("n1");
+        elsewhere.publish(new Order("milk", 1)).block();
+        pass(ofMinutes(1));
+        cluster.heal();
+        pass(ofMinutes(1));
+
+        assertThat(handled).containsExactly("coffee", "reload");
+    }
+
+    @Test
+    void modesAreSwitchedAndReset() {
+        // docs begin
+        Topic<String, String> prices =
+                node.topic(TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).mode(Mode.sync()));
+        prices.modes().subscribe(mode -> log.info("prices: {}", mode));
+        prices.switchTo(Mode.sync(ofMillis(100)), Scope.CLUSTER).block();
+        // docs end
+        pass(ofSeconds(1));
+        assertThat(prices.mode()).isEqualTo(Mode.sync(ofMillis(100)));
+
+        // docs begin
+        prices.switchTo(Mode.async(ofSeconds(5)), Scope.LOCAL).block();
+        prices.resetMode(Scope.CLUSTER).block();
+        // docs end
+        pass(ofSeconds(1));
+        assertThat(log.all).last().isEqualTo("prices: " + Mode.sync());
+    }
+
+    @Test
+    void writesTravelThroughTheHub() {
+        cluster.add("hub");
+        // docs begin
+        Topology viaHub = (self, peers) -> self.equals("hub") ? peers : List.of("hub");
+        TopicSpec<String, String> readings =
+                TopicSpec.of("readings", Codec.utf8(), Codec.utf8()).topology(viaHub);
+        // docs end
+        List<Topic<String, String>> copies = cluster.topics(readings);
+        pass(ofSeconds(10));
+
+        cluster.pause("hub", ofMillis(300));
+        node.topic(readings).put("north", "17").block();
+        pass(ofMillis(100));
+        assertThat(cluster.node("n2").topic(readings).size()).isZero();
+        pass(ofMillis(300));
+        assertThat(copies).allMatch(copy -> copy.containsKey("north"));
+    }
+
+    @Test
+    void storedTopicIsDropped() {
+        MemoryStorage disks = new MemoryStorage(1);
+        // docs begin
+        TopicSpec<String, String> orders =
+                TopicSpec.of("orders", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite());
+        // docs end
+        cluster.add("d", settings -> settings.storage(disks))
+                .topic(orders)
+                .put("o-1", "tea")
+                .subscribe();
+        pass(ofSeconds(5));
+        cluster.crash("d");
+        GossipNode node = cluster.restart("d", settings -> settings.storage(disks));
+        assertThat(node.storedTopics()).containsExactly("orders");
+
+        // docs begin
+        Flux<Void> cleanUp = Flux.fromIterable(node.storedTopics()).concatMap(node::dropTopic);
+        // docs end
+
+        assertThat(elementsOf(cleanUp.then(Mono.fromSupplier(node::storedTopics))))
+                .containsExactly(Set.of());
+    }
+
+    @Test
+    void limitsAreSetAndABulkWriteDoesNotOverloadTheNode() {
+        // docs begin
+        TopicSpec<String, String> sessions = TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())
+                .maxKeys(1_000_000)
+                .maxBytes(256 << 20);
+        // docs end
+        // docs begin
+        TopicSpec<String, String> some = sessions.maxKeys(10_000).partial();
+        // docs end
+        assertThat(some.config().isPartial()).isTrue();
+
+        Topic<String, String> flags = node.topic(sessions);
+        // docs begin
+        Mono<Void> loaded = flags.putAll(Flux.range(0, 70_000).map(number -> Map.entry("flag-" + number, "off")));
+        // docs end
+        assertThat(elementsOf(loaded.then(Mono.fromSupplier(flags::size)))).containsExactly(70_000);
+    }
+}

@@ -1,0 +1,148 @@
+package io.fluxgossip.spring.manual;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Address;
+import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.spring.Applications;
+import io.fluxgossip.spring.GossipCustomizer;
+import io.fluxgossip.spring.cache.GossipCacheManager;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+
+/** Runs the beans of the reference, and those of the guide's page on zones. */
+class SpringPagesTest {
+
+    private static final List<Address> NEAR = List.of(new Address("near", 1));
+    private static final List<Address> ALL = List.of(new Address("near", 1), new Address("far", 1));
+
+    @Configuration
+    static class Beans {
+        // docs begin
+        @Bean
+        TopicSpec<String, String> flags() {
+            return TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+        }
+        // docs end
+
+        // docs begin
+        @Bean
+        CacheManager cacheManager(GossipNode node) {
+            CaffeineCacheManager local = new CaffeineCacheManager();
+            local.setCaffeine(Caffeine.newBuilder().expireAfterWrite(GossipCacheManager.NEWS));
+            local.setAsyncCacheMode(true); // Methods that return a Mono or a Flux need this.
+            return new GossipCacheManager(local, node);
+        }
+        // docs end
+    }
+
+    @Configuration
+    static class OneCertificate {
+        // docs begin
+        @Bean
+        GossipCustomizer oneCertificateForAll() {
+            return node -> node.socket(
+                    socket -> socket.tls(socket.tls().orElseThrow().identity((certificate, member) -> true)));
+        }
+        // docs end
+    }
+
+    @Configuration
+    static class ZoneSeeds {
+        // docs begin
+        @Bean
+        GossipCustomizer seedsOfTheOwnZoneFirst(@Value("${fluxgossip.zone}") String zone) {
+            return node ->
+                    node.seeds(nearFirst(Seeds.dns("shop-gossip-" + zone, 7400), Seeds.dns("shop-gossip", 7400)));
+        }
+
+        static Seeds nearFirst(Seeds near, Seeds all) {
+            return () -> near.addresses()
+                    .next()
+                    .timeout(ofSeconds(2), Mono.empty())
+                    .flatMapMany(first ->
+                            all.addresses().delaySubscription(ofSeconds(5)).startWith(Mono.just(first)))
+                    .switchIfEmpty(all.addresses());
+        }
+        // docs end
+    }
+
+    @Test
+    void topicBeanAndOwnCacheManagerExist() {
+        Applications.bare().withUserConfiguration(Beans.class).run(context -> {
+            assertThat(context).hasBean("flagsTopic");
+            assertThat(context.getBean(CacheManager.class)).isInstanceOf(GossipCacheManager.class);
+        });
+    }
+
+    @Test
+    void customizersAreBeans() {
+        new ApplicationContextRunner()
+                .withPropertyValues("fluxgossip.zone=eu-west-1a")
+                .withUserConfiguration(OneCertificate.class, ZoneSeeds.class)
+                .run(context -> assertThat(context.getBeansOfType(GossipCustomizer.class))
+                        .hasSize(2));
+    }
+
+    @Test
+    void seedsOfTheOwnZoneComeFirst() {
+        StepVerifier.withVirtualTime(() -> ZoneSeeds.nearFirst(() -> Flux.just(NEAR), () -> Flux.just(ALL))
+                        .addresses())
+                .expectNext(NEAR)
+                .expectNoEvent(ofSeconds(5))
+                .expectNext(ALL)
+                .thenCancel()
+                .verify(Applications.LIMIT);
+    }
+
+    @Test
+    void allSeedsAreUsedIfTheOwnZoneHasNone() {
+        StepVerifier.withVirtualTime(() ->
+                        ZoneSeeds.nearFirst(Flux::never, () -> Flux.just(ALL)).addresses())
+                .thenAwait(ofSeconds(2))
+                .expectNext(ALL)
+                .thenCancel()
+                .verify(Applications.LIMIT);
+    }
+
+    @Test
+    void zoneOfThePropertyIsSeenByMembers() {
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.cluster=zoned", "fluxgossip.zone=eu-west-1a")
+                .run(context -> {
+                    try (GossipNode other = RSocketGossip.cluster("zoned")
+                            .seeds(Seeds.fixed(context.getBean(GossipNode.class).address()))
+                            .startNow(Applications.LIMIT)) {
+                        assertThat(other.members().blockFirst(Applications.LIMIT))
+                                .matches(event -> event.member().zone().equals(Optional.of("eu-west-1a")));
+                    }
+                });
+    }
+
+    @Test
+    void emptyZoneMeansNoneAndAnUnresolvedOneFailsTheStart() {
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.zone=")
+                .run(context -> assertThat(context).hasNotFailed());
+        Applications.autoConfigured()
+                .withPropertyValues("fluxgossip.zone=${NO_SUCH_ZONE}")
+                .run(context ->
+                        assertThat(context.getStartupFailure()).hasStackTraceContaining("unresolved placeholder"));
+    }
+}
