@@ -19,7 +19,16 @@ class GuideProgramsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"compose-streams", "switch-modes", "converged-state", "singleton", "counters"})
+    @ValueSource(
+            strings = {
+                "compose-streams",
+                "changes-and-events",
+                "switch-modes",
+                "converged-state",
+                "singleton",
+                "counters",
+                "stale-prices"
+            })
     void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
         String page = Files.readString(Build.ROOT.resolve("docs/guide/" + name + ".md"));
         Path program = Files.writeString(directory.resolve("Example.java"), block("java", page));
@@ -27,7 +36,8 @@ class GuideProgramsTest {
         Program.Result result = Program.java("", "-cp", Build.COMMAND_LINE.toString(), program.toString());
 
         assertThat(result.lines())
-                .filteredOn(line -> !line.contains(" cannot connect to ") && !line.startsWith("Picked up "))
+                .filteredOn(line -> !line.matches(".* (INFO|WARN) .*( cannot connect to | has failed| is stale: ).*")
+                        && !line.startsWith("Picked up "))
                 .isEqualTo(block("console", page).lines().skip(1).toList());
         assertThat(result.exit()).isZero();
     }

@@ -74,7 +74,8 @@ class TwoInstancesTest {
         assertThat(Path.of("src/main/java/io/fluxgossip/shop/Catalog.java"))
                 .content()
                 .containsIgnoringWhitespaces(Files.readString(Path.of("../../docs/reference/singletons.md"))
-                        .split("```java\n", -1)[2]
+                        .split("## Wait for the first import", -1)[1]
+                        .split("```java\n", -1)[1]
                         .split("```", -1)[0]);
     }
 
