@@ -9,6 +9,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +154,17 @@ class ReadyTest {
 
             assertThat(large.runUntil(joined.ready().toFuture()::isDone)).isLessThan(Duration.ofMillis(1_500));
             assertThat(joined.size()).isEqualTo(members - 5);
+        }
+    }
+
+    @Test
+    void memberThatMayOnlyReadAndHoldsMoreIsNotWaitedFor() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, node -> node.rights(Rights.readOnly("n2"::equals)))) {
+            cluster.topics(SPEC).get(0).put("k", "v").subscribe();
+            cluster.runUntilConverged();
+            cluster.crash("n1");
+
+            assertThat(timeToReady(cluster, cluster.restart("n1").topic(SPEC))).isLessThan(Duration.ofSeconds(2));
         }
     }
 }

@@ -13,6 +13,7 @@ import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.Put;
 import io.fluxgossip.ReadableTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -240,6 +241,21 @@ class StaleAfterTest {
         cluster.advance(JUST_OVER_LIMIT.plusSeconds(5));
 
         assertThat(topics.get(0).containsKey("last") || stale.contains(true)).isTrue();
+    }
+
+    /** The paused member receives the value when it runs again, and its lifetime begins there only then. */
+    @Test
+    void valueThatHasExpiredAndBeenPurgedHereIsNotWaitedFor() {
+        start(3, number -> SPEC.tombstoneTtl(ofSeconds(10)));
+        cluster.pause("n2", ofSeconds(90));
+        topics.get(0).put("k", "v", Put.expiring(ofSeconds(60))).subscribe();
+        cluster.advance(ofSeconds(95));
+
+        List<Boolean> stale = watch(topics.get(0), Ack.holders());
+        cluster.advance(JUST_OVER_LIMIT);
+
+        assertThat(topics).extracting(topic -> topic.containsKey("k")).containsExactly(false, true, false);
+        assertThat(stale).containsExactly(false);
     }
 
     @Test

@@ -83,7 +83,9 @@ record Comparison(Replica replica, ExchangeSwitches switches, boolean isInitialS
         if (isPeerFull && mayPull() && mayPush() && !ahead.isEmpty()) {
             return new SendOwnDigest();
         }
-        return new Transfer(pushOf(originCount, ahead), ahead, replica.originsBehind(theirs), mayPull());
+        // A full peer from which this node accepts nothing requests what it needs in its own exchanges.
+        Push push = isPeerFull && !peer.isSource && switches.mayPull() ? Push.NOTHING : pushOf(originCount, ahead);
+        return new Transfer(push, ahead, replica.originsBehind(theirs), mayPull());
     }
 
     private boolean isLargeAndUnknown(Digest theirs, int originCount) {

@@ -26,9 +26,10 @@ final class InboundCatchUp extends CatchUp {
         }
     }
 
+    /** A member that may only read can hold writes that no other has, but this node accepts none from it. */
     @Override
     boolean isLeftOut(NodeId peer) {
-        return super.isLeftOut(peer) || topic.hasEventsAt(peer);
+        return !topic.mayWrite(peer) || topic.hasEventsAt(peer);
     }
 
     /** Only a fingerprint shows that this node has refused entries. */

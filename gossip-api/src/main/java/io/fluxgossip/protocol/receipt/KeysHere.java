@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import io.fluxgossip.protocol.store.HeldWrites;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.BitSet;
 import java.util.Collection;
@@ -102,6 +103,14 @@ final class KeysHere extends KeyProof {
 
     /** A value that was dropped here would stay hidden while its owner is absent, so it is not waited for. */
     private boolean hasArrived(HashedWrite write) {
-        return topic.holds(write) || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, write.version(), false));
+        return topic.holds(write)
+                || topic.holds(new HashedWrite(HashedWrite.UNKNOWN_KEY, write.version(), false))
+                || hasExpiredAndBeenPurged(write);
+    }
+
+    /** A member that has received a value late shows it for longer. This node would not accept it again. */
+    private boolean hasExpiredAndBeenPurged(HashedWrite write) {
+        HeldWrites held = topic.replica().heldWrites();
+        return write.version().equals(held.purgedDeleteOf(write.keyHash())) && !held.mayHaveDropped(write.version());
     }
 }

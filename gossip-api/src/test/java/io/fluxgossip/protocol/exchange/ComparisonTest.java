@@ -52,6 +52,7 @@ class ComparisonTest {
         10  | mixed   | full                  | send own digest
         1   | mixed   | full                  | push LACKING, request
         10  | mixed   | full push-only        | push LACKING
+        10  | mixed   | full no-source        | push NOTHING
         10  | unknown |                       | stream all
         10  | unknown | leaving               | push LACKING, request
         10  | unknown | no-source             | push LACKING

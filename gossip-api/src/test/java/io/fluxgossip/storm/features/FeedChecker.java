@@ -8,10 +8,12 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights.Access;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Writes a topic that some members lack, may only read, or have no room for. Checks that these members delay no
@@ -32,6 +34,7 @@ final class FeedChecker implements Checker {
     /** The writes of a calm cluster whose arrival has not been checked yet. */
     private final List<Sent> onTheirWay = new ArrayList<>();
 
+    private final Set<Instance> ready = new HashSet<>();
     private int writes;
 
     private record Sent(Instance writer, String key, int value, long at) {}
@@ -61,6 +64,25 @@ final class FeedChecker implements Checker {
         return accessOf(instance) != Access.NONE && !isFull(instance);
     }
 
+    boolean hasEveryMemberRoom() {
+        return topics.keySet().stream().noneMatch(this::isFull);
+    }
+
+    /** Returns whether a member that may only read is left with a write that the writers have lost in a crash. */
+    boolean doesReaderHoldMore() {
+        return topics.keySet().stream()
+                .filter(reader -> accessOf(reader) == Access.READ)
+                .flatMap(reader -> topicOf(reader).snapshot().entrySet().stream())
+                .anyMatch(entry -> topics.keySet().stream()
+                        .filter(writer -> accessOf(writer) == Access.WRITE)
+                        .noneMatch(writer ->
+                                entry.getValue().equals(topicOf(writer).get(entry.getKey()))));
+    }
+
+    private Topic<String, Integer> topicOf(Instance instance) {
+        return Objects.requireNonNull(topics.get(instance));
+    }
+
     @Override
     public void open(Instance instance) {
         if (!instance.isObserver() && !topics.containsKey(instance) && world.shouldOpen(instance, NAME)) {
@@ -69,6 +91,7 @@ final class FeedChecker implements Checker {
             topics.put(
                     instance,
                     instance.node.topic(isFull(instance) ? spec.maxKeys(2).partial() : spec));
+            topicOf(instance).ready().subscribe(null, closed -> {}, () -> ready.add(instance));
         }
     }
 
@@ -130,6 +153,7 @@ final class FeedChecker implements Checker {
     /** A member that may only read passes nothing on, so it may hold more than the others. */
     @Override
     public void settled() {
+        topics.keySet().forEach(member -> world.check(ready.contains(member), "feed: never ready", member::toString));
         topics.forEach((writer, written) -> topics.forEach((reader, read) -> world.check(
                 !mayWrite(writer)
                         || !mustHoldAll(reader)

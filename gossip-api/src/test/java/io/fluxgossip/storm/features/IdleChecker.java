@@ -107,17 +107,21 @@ final class IdleChecker {
         Map<String, Boolean> holds = new TreeMap<>();
         boolean hasEveryMemberRoom =
                 topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
+                        && feeds().allMatch(FeedChecker::hasEveryMemberRoom)
                         && world.members().stream().noneMatch(Instance::isHeapFull);
+        // Only the receiver knows its rights, so a reader offers such a write again "at growing intervals".
+        boolean doesReaderHoldMore = feeds().anyMatch(FeedChecker::doesReaderHoldMore);
         // "A full member behind full neighbours is sent a write only when it first meets a member that holds it."
-        boolean mayOfferLate =
-                !hasEveryMemberRoom && world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0;
+        boolean mayOfferLate = !hasEveryMemberRoom
+                && (world.plan.has(Feature.TOPOLOGIES)
+                        || (world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0));
         holds.put(
                 "idle: entries are written",
                 grown.applyAsLong("entries.applied") == 0
-                        && (grown.applyAsLong("entries.pushed") == 0 || mayOfferLate));
+                        && (grown.applyAsLong("entries.pushed") == 0 || mayOfferLate || doesReaderHoldMore));
         holds.put("idle: journal grows", grown.applyAsLong("journal.bytes") <= 0);
-        // "Only if the summary differs, each topic is compared on its own", and it does while a member is full.
-        if (hasEveryMemberRoom) {
+        // "Only if the summary differs, each topic is compared on its own", and it does while states differ.
+        if (hasEveryMemberRoom && !doesReaderHoldMore) {
             double exchanges = expectedExchanges(world.instances());
             double ofMembers = expectedExchanges(world.members());
             String kind =
@@ -135,6 +139,10 @@ final class IdleChecker {
                 .filter(entry -> !entry.getValue())
                 .forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
         return found;
+    }
+
+    private Stream<FeedChecker> feeds() {
+        return world.checkers.stream().filter(FeedChecker.class::isInstance).map(FeedChecker.class::cast);
     }
 
     /** Adds that "all members together probe each observer about once per interval". */
@@ -160,7 +168,12 @@ final class IdleChecker {
         Stream<Duration> intervals = Stream.concat(
                 Collections.nCopies(HIDDEN_TOPICS, Mode.DEFAULT_INTERVAL).stream(),
                 instance.topics.values().stream().map(topic -> topic.mode().interval()));
-        return (areIntervalsEqual ? intervals.distinct() : intervals)
+        // With a topology, async mode "takes one more exchange in each interval".
+        Stream<Duration> visits = instance.topics.values().stream()
+                .filter(topic ->
+                        !topic.mode().pushes() && world.topologyOf(topic.name()).isPresent())
+                .map(topic -> topic.mode().interval());
+        return Stream.concat(areIntervalsEqual ? intervals.distinct() : intervals, visits)
                 .mapToDouble(interval -> 1_000.0 / interval.toMillis())
                 .sum();
     }
