@@ -29,8 +29,8 @@ public interface TopicView<K, V> {
      * It does not complete while the node is {@link Health.State#JOINING}. The first node of a cluster is ready at once
      * if it has no seeds, and otherwise after {@link NodeSpec#joinWithin} or {@link NodeSpec#joinUnansweredWithin}.
      *
-     * <p>Every connected member has to answer. In a cluster with more nodes than {@link NodeSpec#maxLinks} not all
-     * members are connected, so a write that another member made a moment ago may still be missing.
+     * <p>It waits for the holders that may write the topic, connected or not. If the unconnected ones are many, it
+     * leaves them out for an event topic, and for a topic that has been open for a minute without such a call.
      *
      * @return fails with a {@link NodeClosedException} or a {@link TopicClosedException} if the node or the topic is
      *     closed before

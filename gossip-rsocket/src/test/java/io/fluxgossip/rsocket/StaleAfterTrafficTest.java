@@ -38,7 +38,7 @@ class StaleAfterTrafficTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void checkOf100000KeysUnder1000WritesASecondSendsUnder10kBForEachMember(Mode mode) {
+    void checkOf100000KeysUnder1000WritesASecondSendsUnder1kBForEachMember(Mode mode) {
         try (SimulatedCluster cluster = SimulatedCluster.of(NODES, 1).latency(ofMillis(1))) {
             List<Topic<String, String>> topics = cluster.topics(
                     TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).mode(mode));
@@ -69,7 +69,9 @@ class StaleAfterTrafficTest {
 
             int checks = 8;
             assertThat(stale).containsExactly(false);
-            assertThat(bytes.get() / checks / (NODES - 1)).isLessThan(10_000);
+            long bytesPerMember = bytes.get() / checks / (NODES - 1);
+            System.out.printf("%s: %d bytes for each check and member%n", mode, bytesPerMember);
+            assertThat(bytesPerMember).isLessThan(1_000);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket.manual;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
@@ -13,6 +14,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.Cluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -60,6 +62,33 @@ class EventsPageTest {
         // docs end
         orders(other).publish(new Order("rum", 1)).block(Cluster.LIMIT);
         Cluster.await("both events on both nodes", () -> handled.size() == 4);
+    }
+
+    @Test
+    void eventsOfTheOthersAreHandledInBatches() {
+        EventTopic<Order> orders = orders(node);
+        // docs begin
+        orders.events()
+                .filter(event -> !event.sender().name().equals(node.id().name()))
+                .<Order>handle((event, sink) -> {
+                    if (event instanceof Event.Received<Order> received) {
+                        sink.next(received.payload());
+                    } else if (event instanceof Event.Missed<Order> missed) {
+                        reportMissed(missed.count());
+                    }
+                })
+                .bufferTimeout(100, ofSeconds(1), /* fairBackpressure= */ true)
+                .subscribe(batch -> handle(batch));
+        // docs end
+        orders.publish(new Order("own", 1)).block(Cluster.LIMIT);
+        orders(other).publish(new Order("tea", 1)).block(Cluster.LIMIT);
+
+        Cluster.await("a batch", () -> !handled.isEmpty());
+        assertThat(handled).containsExactly(List.of(new Order("tea", 1)));
+    }
+
+    private void reportMissed(long count) {
+        handled.add("missed " + count);
     }
 
     @Test

@@ -92,8 +92,11 @@ class TestKitPageTest extends PageExamples {
         });
         try {
             StepVerifier.create(reader.value("sale").sample(ofSeconds(10)))
-                    .then(() -> cluster.advance(ofSeconds(11)))
-                    .expectNext(Optional.empty())
+                    .then(() -> writer.put("sale", "soon").block())
+                    .then(() -> cluster.advance(ofSeconds(1)))
+                    .then(() -> writer.put("sale", "on").block())
+                    .then(() -> cluster.advance(ofSeconds(10)))
+                    .expectNext(Optional.of("on"))
                     .thenCancel()
                     .verify(ofSeconds(5));
         } finally {

@@ -125,10 +125,14 @@ class WritingPagesTest extends PageExamples {
         List<Topic<String, String>> copies = texts("flags");
         Topic<String, String> flags = copies.get(0);
         Topic<String, String> flagsElsewhere = copies.get(1);
+        Topic<String, String> sessions = texts("sessions").get(0);
         // docs begin
         Mono<Version> everywhere = flags.put("dark-mode", "off", Put.heldBy(Ack.holders(), ofSeconds(2)));
+        Mono<Version> twice =
+                sessions.put("s-17", "user-1", Put.expiring(ofMinutes(30)).heldBy(Ack.of(2), ofSeconds(2)));
         // docs end
         assertThat(elementsOf(everywhere)).hasSize(1);
+        assertThat(elementsOf(twice)).hasSize(1);
 
         // docs begin
         Mono<Held> gone =
@@ -244,7 +248,7 @@ class WritingPagesTest extends PageExamples {
         assertThat(prices.mode()).isEqualTo(Mode.sync(ofMillis(100)));
 
         // docs begin
-        prices.switchTo(Mode.async(ofSeconds(5)), Scope.LOCAL).block();
+        prices.switchTo(Mode.async(ofSeconds(5)), Scope.CLUSTER).block();
         prices.resetMode(Scope.CLUSTER).block();
         // docs end
         pass(ofSeconds(1));
@@ -287,7 +291,7 @@ class WritingPagesTest extends PageExamples {
         assertThat(node.storedTopics()).containsExactly("orders");
 
         // docs begin
-        Flux<Void> cleanUp = Flux.fromIterable(node.storedTopics()).concatMap(node::dropTopic);
+        Mono<Void> cleanUp = node.dropTopic("orders");
         // docs end
 
         assertThat(elementsOf(cleanUp.then(Mono.fromSupplier(node::storedTopics))))

@@ -9,13 +9,21 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Address;
+import io.fluxgossip.rsocket.CertificateAuthority;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.rsocket.secret.Keyring;
+import io.fluxgossip.rsocket.tls.Tls;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.GossipCustomizer;
 import io.fluxgossip.spring.cache.GossipCacheManager;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
@@ -98,6 +106,40 @@ class SpringPagesTest {
                 .withUserConfiguration(OneCertificate.class, ZoneSeeds.class)
                 .run(context -> assertThat(context.getBeansOfType(GossipCustomizer.class))
                         .hasSize(2));
+    }
+
+    @Test
+    void propertiesOfTheSecurityPageAdmitAMemberWithTlsAndTheKey(@TempDir Path secret) throws IOException {
+        CertificateAuthority authority = CertificateAuthority.named("shop");
+        X509Bundle own = authority.issue("shop-1");
+        X509Bundle other = authority.issue("shop-2");
+        Files.writeString(secret.resolve("tls.crt"), own.getCertificatePathPEM());
+        Files.writeString(secret.resolve("tls.key"), own.getPrivateKeyPEM());
+        Tls tls = Tls.pem(
+                Files.writeString(secret.resolve("other.crt"), other.getCertificatePathPEM()),
+                Files.writeString(secret.resolve("other.key"), other.getPrivateKeyPEM()),
+                Files.writeString(secret.resolve("ca.crt"), authority.bundle().getCertificatePEM()));
+        String properties = Files.readString(Path.of("../docs/reference/security.md"))
+                .split("## In Spring Boot\n\n```properties\n", -1)[1]
+                .split("```", -1)[0];
+
+        Applications.shop()
+                .withPropertyValues(properties
+                        .replace("/etc/shop-tls", secret.toString())
+                        .lines()
+                        .toArray(String[]::new))
+                .withPropertyValues("GOSSIP_KEY=the-old-key-0123456789,the-new-key-0123456789")
+                .run(context -> {
+                    GossipNode node = context.getBean(GossipNode.class);
+                    try (GossipNode peer = RSocketGossip.cluster("shop")
+                            .name("shop-2")
+                            .tls(tls)
+                            .secret(Keyring.of("the-new-key-0123456789", "the-old-key-0123456789"))
+                            .seeds(Seeds.fixed(node.address()))
+                            .startNow(Applications.LIMIT)) {
+                        assertThat(peer.members().next().toFuture()).succeedsWithin(Applications.LIMIT);
+                    }
+                });
     }
 
     @Test
