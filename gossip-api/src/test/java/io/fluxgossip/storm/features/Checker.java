@@ -20,4 +20,9 @@ interface Checker {
 
     /** Checks what must hold when the cluster has had time to settle after the probes. */
     default void settled() {}
+
+    /** Returns whether no member is given less room than the others for a topic that only this checker opens. */
+    default boolean hasEveryMemberRoom() {
+        return true;
+    }
 }

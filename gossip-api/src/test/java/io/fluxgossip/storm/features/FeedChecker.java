@@ -64,7 +64,8 @@ final class FeedChecker implements Checker {
         return accessOf(instance) != Access.NONE && !isFull(instance);
     }
 
-    boolean hasEveryMemberRoom() {
+    @Override
+    public boolean hasEveryMemberRoom() {
         return topics.keySet().stream().noneMatch(this::isFull);
     }
 

@@ -107,10 +107,11 @@ final class IdleChecker {
         Map<String, Boolean> holds = new TreeMap<>();
         boolean hasEveryMemberRoom =
                 topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
-                        && feeds().allMatch(FeedChecker::hasEveryMemberRoom)
+                        && world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
                         && world.members().stream().noneMatch(Instance::isHeapFull);
         // Only the receiver knows its rights, so a reader offers such a write again "at growing intervals".
-        boolean doesReaderHoldMore = feeds().anyMatch(FeedChecker::doesReaderHoldMore);
+        boolean doesReaderHoldMore = world.checkers.stream()
+                .anyMatch(checker -> checker instanceof FeedChecker feed && feed.doesReaderHoldMore());
         // "A full member behind full neighbours is sent a write only when it first meets a member that holds it."
         boolean mayOfferLate = !hasEveryMemberRoom
                 && (world.plan.has(Feature.TOPOLOGIES)
@@ -139,10 +140,6 @@ final class IdleChecker {
                 .filter(entry -> !entry.getValue())
                 .forEach(entry -> found.put(entry.getKey(), "in " + WINDOW + " s: " + growth));
         return found;
-    }
-
-    private Stream<FeedChecker> feeds() {
-        return world.checkers.stream().filter(FeedChecker.class::isInstance).map(FeedChecker.class::cast);
     }
 
     /** Adds that "all members together probe each observer about once per interval". */

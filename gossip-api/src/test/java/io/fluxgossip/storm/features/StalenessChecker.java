@@ -89,6 +89,11 @@ final class StalenessChecker implements Checker {
         return world.plan.has(Feature.LIMITS) && world.plan.choose(NAME + " is full at " + instance.name, 4) == 0;
     }
 
+    @Override
+    public boolean hasEveryMemberRoom() {
+        return copies.keySet().stream().noneMatch(this::isFull);
+    }
+
     /** A node whose clock was far ahead writes its values again with lower versions, so keys then have one writer. */
     private boolean areKeysShared() {
         return !world.plan.has(Feature.CLOCKS);
