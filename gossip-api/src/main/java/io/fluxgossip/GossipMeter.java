@@ -177,8 +177,8 @@ public enum GossipMeter {
             "milliseconds",
             Type.GAUGE,
             "How far the clock of this node is ahead of the other members, or behind them if negative; 0 if the"
-                + " difference is small. While it is not 0, writes of this node are dated by the clocks of the other "
-                + "members."),
+                    + " difference is small. While it is not 0, writes of this node are dated by the clocks of the other "
+                    + "members."),
     JOURNAL_BYTES(
             "flux.gossip.journal.bytes",
             "bytes",

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The short form of a mode in logs and tables. */
 class ModeLabelTest {
 
     static Stream<Arguments> modes() {

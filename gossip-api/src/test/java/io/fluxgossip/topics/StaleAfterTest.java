@@ -248,7 +248,7 @@ class StaleAfterTest {
     void valueThatHasExpiredAndBeenPurgedHereIsNotWaitedFor() {
         start(3, number -> SPEC.tombstoneTtl(ofSeconds(10)));
         cluster.pause("n2", ofSeconds(90));
-        topics.get(0).put("k", "v", Put.expiring(ofSeconds(60))).subscribe();
+        topics.get(0).put("k", "v", Put.expiring(ofMinutes(1))).subscribe();
         cluster.advance(ofSeconds(95));
 
         List<Boolean> stale = watch(topics.get(0), Ack.holders());

@@ -50,7 +50,7 @@ class ViewOfOneKeyTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
     private final Topic<String, String> flags = cluster.topics(spec).get(0);
 
-    record Tenant(String region, int number) {}
+    private record Tenant(String region, int number) {}
 
     @AfterEach
     void close() {

@@ -26,14 +26,15 @@ import org.springframework.javapoet.ClassName;
 /** Spring's ahead-of-time processing copes with topics of types that are not public. */
 class AheadOfTimeTest {
 
-    record Sku(String id) {}
+    private record Sku(String id) {}
 
-    record Price(long cents) {}
+    private record Price(long cents) {}
 
-    record Article(String title, List<Price> prices) {}
+    private record Article(String title, List<Price> prices) {}
 
-    record Label(String text) {}
+    private record Label(String text) {}
 
+    /** Topics whose types are not public. */
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({SslAutoConfiguration.class, GossipAutoConfiguration.class})
     static class Shop {

@@ -65,6 +65,7 @@ class StartAndEndTest {
     private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
     private final List<Object> milestones = new CopyOnWriteArrayList<>();
 
+    /** The auto-configurations that tie an application to its node. */
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({
         SslAutoConfiguration.class,
@@ -74,6 +75,7 @@ class StartAndEndTest {
     })
     static class Application {}
 
+    /** One topic of numbers. */
     @Configuration(proxyBeanMethods = false)
     static class Prices {
         @Bean
@@ -82,6 +84,7 @@ class StartAndEndTest {
         }
     }
 
+    /** A node and a topic that must not be created. */
     @Configuration(proxyBeanMethods = false)
     static class LazyBeans {
         @Bean

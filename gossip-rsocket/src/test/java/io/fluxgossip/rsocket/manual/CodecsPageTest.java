@@ -25,10 +25,12 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples of codecs and of a constructor that rejects a missing field. */
 class CodecsPageTest extends PageExamples {
 
-    record Price(long cents) {}
+    private record Price(long cents) {}
 
-    record Quote(String symbol, String exchange, String currency, long bid, long ask, long volume, String state) {}
+    private record Quote(
+            String symbol, String exchange, String currency, long bid, long ask, long volume, String state) {}
 
+    /** Refuses a value without a name. */
     // docs begin
     record Article(String name) {
         Article {
@@ -37,6 +39,7 @@ class CodecsPageTest extends PageExamples {
     }
     // docs end
 
+    /** Deflates values with a dictionary. */
     // docs begin
     record Deflating<T>(Codec<T> plain, Bytes sample, int maxBytes) implements Codec<T> {
 

@@ -361,8 +361,10 @@ public class DiscoveryTest {
         });
 
         ConfigurableApplicationContext orders = start("orders", "orders-1");
-        await("the route", () -> routes.get().contains("orders"));
+        await("the route", () -> Objects.requireNonNull(routes.get()).contains("orders"));
         orders.close();
-        await("the end of the route", () -> !routes.get().contains("orders"));
+        await(
+                "the end of the route",
+                () -> !Objects.requireNonNull(routes.get()).contains("orders"));
     }
 }

@@ -40,6 +40,7 @@ class SpringPagesTest {
     private static final List<Address> NEAR = List.of(new Address("near", 1));
     private static final List<Address> ALL = List.of(new Address("near", 1), new Address("far", 1));
 
+    /** The beans of the pages on Spring Boot and on caches. */
     @Configuration
     static class Beans {
         // docs begin
@@ -60,6 +61,7 @@ class SpringPagesTest {
         // docs end
     }
 
+    /** The customizer of the page on deployment. */
     @Configuration
     static class OneCertificate {
         // docs begin
@@ -71,6 +73,7 @@ class SpringPagesTest {
         // docs end
     }
 
+    /** The customizer of the page on zones. */
     @Configuration
     static class ZoneSeeds {
         // docs begin
