@@ -211,8 +211,9 @@ final class ConvergedStates {
                 return;
             }
             publish(state);
+            long firstNumber = state.number(); // The filter must not retain the state.
             confirmations.update(moments.flux()
-                    .filter(newest -> newest.number() > state.number())
+                    .filter(newest -> newest.number() > firstNumber)
                     .concatMap(this::confirmAndPublish, 0)
                     .subscribe(null, this::fail));
         }
