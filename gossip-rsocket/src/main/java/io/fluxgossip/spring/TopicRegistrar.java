@@ -6,6 +6,7 @@ import io.fluxgossip.MergingSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import java.util.function.UnaryOperator;
+import org.springframework.aot.generate.AccessControl;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
@@ -62,12 +63,18 @@ final class TopicRegistrar implements BeanDefinitionRegistryPostProcessor {
     private static RootBeanDefinition topicOf(String spec, String opener, ResolvableType type) {
         RootBeanDefinition topic = new RootBeanDefinition();
         topic.setTargetType(type);
-        // Generated code could not name types that are not public, so this class defines the bean again at run time.
-        topic.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        if (!isPublic(type)) {
+            // Generated code could not name the type, so this class defines the bean again at run time.
+            topic.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        }
         topic.setFactoryBeanName(GossipAutoConfiguration.OPENER);
         topic.setFactoryMethodName(opener);
         topic.getConstructorArgumentValues().addIndexedArgumentValue(0, spec);
         topic.getConstructorArgumentValues().addIndexedArgumentValue(1, new RuntimeBeanReference(spec));
         return topic;
+    }
+
+    private static boolean isPublic(ResolvableType type) {
+        return AccessControl.forResolvableType(type).isPublic();
     }
 }
