@@ -102,6 +102,13 @@ class GoldenFrameTest {
     }
 
     @Test
+    void pushForARelay() {
+        golden(
+                new Tell(new Push("t", DELTA, 0, true)),
+                "0a3c 0a0174 1226" + ANN_HEX + ENTRIES_OF_ANN + "120d" + BOB_HEX + ENTRIES_OF_BOB + "2001");
+    }
+
+    @Test
     void pushWithDormantTombstones() {
         List<DormantTombstone> deleted =
                 List.of(new DormantTombstone(0x0102030405060708L, 258), new DormantTombstone(-1, 600));

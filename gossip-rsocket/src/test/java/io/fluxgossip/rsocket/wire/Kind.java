@@ -64,7 +64,7 @@ enum Kind {
     Frame any(SplittableRandom random) {
         RandomValues any = new RandomValues(random);
         return switch (this) {
-            case PUSH -> new Tell(new Push(any.topic(), any.delta(), any.hops()));
+            case PUSH -> new Tell(new Push(any.topic(), any.delta(), any.hops(), random.nextBoolean()));
             case EXCHANGE ->
                 new Tell(new Exchange(
                         any.list(any::request), any.summary(), any.memberUpdates(), any.flag() ? any.topic() : null));

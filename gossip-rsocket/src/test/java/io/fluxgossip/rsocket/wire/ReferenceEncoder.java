@@ -66,7 +66,8 @@ final class ReferenceEncoder {
             return out.setPush(Proto.Push.newBuilder()
                     .setTopic(push.topic())
                     .addAllRuns(runs(push.delta()))
-                    .setHops(push.hops()));
+                    .setHops(push.hops())
+                    .setRelay(push.isForRelay()));
         }
 
         @Override
