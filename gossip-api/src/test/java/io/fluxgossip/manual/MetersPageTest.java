@@ -2,7 +2,6 @@ package io.fluxgossip.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.TopicSpec;
@@ -39,10 +38,7 @@ class MetersPageTest {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         try (SimulatedCluster cluster =
                 SimulatedCluster.of(1, 1, node -> node.meters(meters).storage(new MemoryStorage(1)))) {
-            cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite()))
-                    .get(0)
-                    .staleAfter(Duration.ofSeconds(30), Ack.holders())
-                    .subscribe();
+            cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite()));
             cluster.node("n1").singleton("job").run(stop -> stop).subscribe();
             cluster.advance(Duration.ofSeconds(1));
             return meters.getMeters().stream()
@@ -58,7 +54,7 @@ class MetersPageTest {
     @Test
     void thePageDescribesEachMeterAsItsRegistrationDoes() throws IOException {
         String rows = rows();
-        assertThat(rows).hasLineCount(GossipMeter.values().length + 4);
+        assertThat(rows).hasLineCount(GossipMeter.values().length + 3);
         String page = Files.readString(PAGE);
         String generated = page.substring(0, page.indexOf(HEAD) + HEAD.length()) + rows;
         if (Boolean.getBoolean("gossip.write")) {
