@@ -227,7 +227,7 @@ class StaleAfterTest {
     /** The member that lags has no digest that shows the last write, since it lacks the one before. */
     @Test
     void writeThatAFailedMemberHasLeftOnlyWithAMemberThatLagsCounts() {
-        TopicSpec<String, String> spec = SPEC.mode(Mode.sync().repairEvery(ofSeconds(600)));
+        TopicSpec<String, String> spec = SPEC.mode(Mode.sync().repairEvery(ofMinutes(10)));
         start(3, number -> number == 2 ? spec.maxEntryBytes(500).partial() : spec);
         topics.get(2).put("large", "x".repeat(1_000)).subscribe();
         List<Boolean> stale = watch(topics.get(0), Ack.holders());

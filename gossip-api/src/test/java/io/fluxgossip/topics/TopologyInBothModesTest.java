@@ -1,6 +1,7 @@
 package io.fluxgossip.topics;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -235,7 +236,7 @@ class TopologyInBothModesTest {
         return LongStream.rangeClosed(1, 12)
                 .map(seed -> {
                     start(seed, spec);
-                    cluster.pause("n" + (1 + seed % 5), ofSeconds(600));
+                    cluster.pause("n" + (1 + seed % 5), ofMinutes(10));
                     return cluster.runUntil(
                                     () -> cluster.node("n6").currentMembers().size() == 4)
                             .toMillis();
@@ -254,7 +255,7 @@ class TopologyInBothModesTest {
         write(1, topics);
         cluster.advance(ofSeconds(10));
         long before = cluster.counts("n3").messages();
-        cluster.advance(ofSeconds(600));
+        cluster.advance(ofMinutes(10));
         return cluster.counts("n3").messages() - before;
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxgossip.topics;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -252,7 +253,7 @@ class ZonesTest {
 
     @Test
     void writeThatARelayHasReceivedByAnExchangeIsStillPassedOn() {
-        Mode window = Mode.sync(ofSeconds(2)).repairEvery(ofSeconds(600));
+        Mode window = Mode.sync(ofSeconds(2)).repairEvery(ofMinutes(10));
         start(3, name -> SPEC.mode(window), node -> node);
         on("a0").put("first", "1").subscribe();
         cluster.advance(ofSeconds(60));
@@ -274,7 +275,7 @@ class ZonesTest {
 
     @Test
     void switchFromAsyncModeSendsAHeldBackWriteIntoEachZone() {
-        start(4, name -> SPEC.mode(Mode.async(ofSeconds(600))), node -> node);
+        start(4, name -> SPEC.mode(Mode.async(ofMinutes(10))), node -> node);
         on("b2").put("held back", "1").subscribe();
 
         on("a0").switchTo(Mode.sync(), Scope.CLUSTER).subscribe();
@@ -316,7 +317,7 @@ class ZonesTest {
 
     @Test
     void lostPushToARelayIsRepairedForItsWholeZoneBeforeAnyExchange() {
-        start(4, name -> SPEC.mode(Mode.sync().repairEvery(ofSeconds(600))), node -> node);
+        start(4, name -> SPEC.mode(Mode.sync().repairEvery(ofMinutes(10))), node -> node);
 
         cluster.loss(1);
         lackingAfterWrite("a0", ofMillis(5));
