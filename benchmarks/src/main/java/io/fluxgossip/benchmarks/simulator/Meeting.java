@@ -64,7 +64,7 @@ final class Meeting implements Observer {
     }
 
     private static void load(SimulatedNode node, Delta held, SimulatedNode writer) {
-        node.deliver(new Message.State(TOPIC, held, Delta.EMPTY, true), writer);
+        node.deliver(new Message.Push(TOPIC, held), writer);
     }
 
     private static boolean areEqual(SimulatedNode first, SimulatedNode second) {
