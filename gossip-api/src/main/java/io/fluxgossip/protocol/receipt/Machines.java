@@ -74,9 +74,7 @@ final class Machines {
 
     void onMembersChanged() {
         for (TopicWaits topic : waitsByTopic.values()) {
-            if (topic.proven != null) {
-                topic.proven.onMembersChanged(roster.present().all(), context.nowMillis());
-            }
+            topic.onMembersChanged(roster.present().all(), context.nowMillis());
         }
     }
 
@@ -143,14 +141,11 @@ final class Machines {
         boolean usesKeys = !links.canKeep(present.size())
                 && !present.stream().filter(roster::isAlive).allMatch(links::isConnected)
                 && areKeysCheapToCompare(topic.open);
-        if (topic.proven == null) {
-            topic.proven = new ProvenMembers(present);
-        }
         DigestPoll.Terms terms = new DigestPoll.Terms(
                 sinceMillis,
                 lateMillis,
                 selected == null && quorum.needsAll(),
-                topic.proven,
+                topic.followMembers(present),
                 member -> usesKeys && !links.isConnected(member));
         Poll poll = new DigestPoll(context, agenda, topic, states, transfer, terms, wait.wake);
         return new StateQuorum(

@@ -26,20 +26,33 @@ final class TopicWaits {
 
     final CollectorChoice collectors;
 
-    /** Null until the first check of staleness. */
-    @Nullable
-    ProvenMembers proven;
-
     private final Agenda.Task check;
     private final Set<Runnable> onNextChange = new LinkedHashSet<>();
 
     /** The tasks that wait for a write, by its origin and timestamp. */
     private final Map<NodeId, SetMultimap<Long, Runnable>> onArrival = new TreeMap<>();
 
+    /** Null until the first check of staleness. */
+    private @Nullable ProvenMembers proven;
+
     TopicWaits(Agenda agenda, OpenTopic open, CollectorChoice collectors) {
         this.open = open;
         this.check = agenda.task(this::onChanged);
         this.collectors = collectors;
+    }
+
+    /** Returns what the checks of staleness have proven. The first call starts to follow the members. */
+    ProvenMembers followMembers(List<NodeId> present) {
+        if (proven == null) {
+            proven = new ProvenMembers(present);
+        }
+        return proven;
+    }
+
+    void onMembersChanged(List<NodeId> present, long nowMillis) {
+        if (proven != null) {
+            proven.onMembersChanged(present, nowMillis);
+        }
     }
 
     /** Runs a task once, after the replica has applied or refused entries. */
