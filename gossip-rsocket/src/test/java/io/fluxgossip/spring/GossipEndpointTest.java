@@ -42,13 +42,7 @@ class GossipEndpointTest {
                     .startNow(Applications.LIMIT);
             peer.topic(Applications.Flags.FLAGS);
             Applications.awaitMet(node, peer);
-            String shown = Applications.client(context.getSourceApplicationContext())
-                    .get()
-                    .uri("/actuator/gossip")
-                    .responseContent()
-                    .aggregate()
-                    .asString()
-                    .block(Applications.LIMIT);
+            String shown = shown(context.getSourceApplicationContext(), "");
             assertThat(shown)
                     .startsWith("{\"node\":\"shop-1\"")
                     .contains("\"members\":[{\"name\":\"shop-2\"", "\"flags\":{\"mode\":\"sync(PT1S)\",\"keys\":0")
@@ -67,13 +61,7 @@ class GossipEndpointTest {
                     .startNow(Applications.LIMIT)) {
                 Applications.awaitMet(node, peer);
 
-                String shown = Applications.client(context.getSourceApplicationContext())
-                        .get()
-                        .uri("/actuator/gossip")
-                        .responseContent()
-                        .aggregate()
-                        .asString()
-                        .block(Applications.LIMIT);
+                String shown = shown(context.getSourceApplicationContext(), "");
 
                 assertThat(shown).containsSubsequence("\"zone\":\"east\"", "\"members\"", "\"zone\":\"west\"");
                 assertThat(peer.currentMembers().get(0).zone()).contains("east");
