@@ -1,17 +1,21 @@
 package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedTestsTest {
 
     private static final int MIN_TESTS = 74;
+
+    /** Share of the newest baseline's selected tests that may be left out because an internal class has changed. */
+    private static final int MAX_LEFT_OUT_PERCENT = 5;
+
+    private static final Pattern SUMMARY = Pattern.compile("(\\d+) tests succeeded, (\\d+) left out");
     private static final boolean IS_THOROUGH = Boolean.getBoolean("gossip.thorough");
 
     /** Other libraries, and the classes of this module. */
@@ -85,6 +94,30 @@ class ReleasedTestsTest {
                 .forEach(System.out::println);
         String last = result.lines().get(result.lines().size() - 1);
         assertThat(result.exit()).as(String.join("\n", result.lines())).isZero();
-        assertThat(Integer.parseInt(last.substring(0, last.indexOf(' ')))).isGreaterThanOrEqualTo(MIN_TESTS);
+        System.out.println(last);
+        List<Baseline> all = Baseline.all();
+        checkEnoughHaveRun(last, baseline.equals(all.get(all.size() - 1)));
+    }
+
+    private static void checkEnoughHaveRun(String summary, boolean isNewest) {
+        Matcher counts = SUMMARY.matcher(summary);
+        assertThat(counts.matches()).as(summary).isTrue();
+        int succeeded = Integer.parseInt(counts.group(1));
+        int leftOut = Integer.parseInt(counts.group(2));
+        assertThat(succeeded).as(summary).isGreaterThanOrEqualTo(MIN_TESTS);
+        if (isNewest) {
+            assertThat(100.0 * leftOut / (succeeded + leftOut))
+                    .as("percentage of tests that do not link: " + summary)
+                    .isLessThanOrEqualTo(MAX_LEFT_OUT_PERCENT);
+        }
+    }
+
+    @Test
+    void runFailsIfOverATwentiethOfTheNewestTestsIsLeftOut() {
+        checkEnoughHaveRun("380 tests succeeded, 20 left out", /* isNewest= */ true);
+        checkEnoughHaveRun("74 tests succeeded, 326 left out", /* isNewest= */ false);
+
+        assertThatThrownBy(() -> checkEnoughHaveRun("379 tests succeeded, 21 left out", /* isNewest= */ true))
+                .hasMessageContaining("do not link");
     }
 }

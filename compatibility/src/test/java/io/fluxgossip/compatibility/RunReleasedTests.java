@@ -13,8 +13,11 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -49,21 +52,34 @@ final class RunReleasedTests {
                 .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(IS_THOROUGH || !isLong(test)))
                 .build();
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        LauncherFactory.create().execute(request, listener);
+        Launcher launcher = LauncherFactory.create();
+        TestPlan plan = launcher.discover(request);
+        launcher.execute(plan, listener);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         boolean hasFailed = false;
+        long leftOut = 0;
         for (Failure failure : listener.getSummary().getFailures()) {
             String test = failure.getTestIdentifier().getUniqueId();
             if (internals.haveCaused(failure.getException(), type -> isAmongTests(type, tests))) {
                 out.println(LEFT_OUT + test + ": " + failure.getException());
+                leftOut += testsIn(failure.getTestIdentifier(), plan);
             } else {
                 hasFailed = true;
                 out.println("failed: " + test);
                 failure.getException().printStackTrace(out);
             }
         }
-        out.println(listener.getSummary().getTestsSucceededCount() + " tests succeeded");
+        out.println(listener.getSummary().getTestsSucceededCount() + " tests succeeded, " + leftOut + " left out");
         System.exit(hasFailed ? 1 : 0);
+    }
+
+    /** A class that cannot be set up is one failure, but all of its tests are lost. */
+    private static long testsIn(TestIdentifier failed, TestPlan plan) {
+        return Math.max(
+                1,
+                plan.getChildren(failed).stream()
+                        .mapToLong(child -> testsIn(child, plan))
+                        .sum());
     }
 
     private static boolean isAmongTests(String type, Path tests) {
