@@ -22,7 +22,6 @@ import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -99,7 +98,7 @@ public final class EventLog {
         this.codec = codec;
         this.replica = replica;
         this.limits = limits;
-        this.waitingEvents = loop.parkedCalls()
+        this.waitingEvents = loop.delayedCalls()
                 .newAccount("topic '" + codec.topic() + "', which is full of events (maxBytes, keep),");
         this.lossLog = new ThrottledLog(loop::now, line -> LOG.warn("{}", line));
         this.createdMillis = loop.now();
@@ -234,8 +233,8 @@ public final class EventLog {
      * time, the time is advanced until the batch is finished, since no event would expire otherwise.
      */
     private Mono<Version> whenWritten(Batch batch) {
-        if (!batch.isFinished() && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-            time.runUntil(() -> batch.isFinished(), MAX_WAIT.plusMillis(GRACE_MILLIS));
+        if (!batch.isFinished()) {
+            loop.advanceVirtualTimeUntil(batch::isFinished, MAX_WAIT.plusMillis(GRACE_MILLIS));
         }
         Mono<Version> result = batch.result;
         return result != null

@@ -10,7 +10,6 @@ import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.receipt.Goal;
-import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,7 +53,7 @@ public final class ReadyGate {
         this.core = core;
         this.topic = topic;
         this.health = health;
-        this.waitingWrites = loop.parkedCalls().newAccount("topic '" + topic + "'");
+        this.waitingWrites = loop.delayedCalls().newAccount("topic '" + topic + "'");
         this.writes = new OrderedGate(loop.delivery(), () -> {});
         writes.close();
     }
@@ -126,10 +125,7 @@ public final class ReadyGate {
         return Mono.defer(() -> {
             queryMembersUnlessOpen();
             Thread caller = Thread.currentThread();
-            // In a simulated cluster the caller drives the virtual time, so blocking on the result would never end.
-            if (writes.delays(caller) && loop.timers() instanceof SteppedTime time && time.isStanding()) {
-                time.runUntil(() -> !writes.delays(caller) || loop.isClosed(), MAX_WAIT);
-            }
+            loop.advanceVirtualTimeUntil(() -> !writes.delays(caller), MAX_WAIT);
             if (isOpen && !writes.delays(caller)) {
                 return write;
             }

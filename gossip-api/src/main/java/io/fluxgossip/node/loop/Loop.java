@@ -68,7 +68,7 @@ public final class Loop {
     /** Bounds the calls of the application that wait for the loop, or for the delivery of their result. */
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
-    private final WaitingCalls parkedCalls = new WaitingCalls();
+    private final WaitingCalls delayedCalls = new WaitingCalls();
 
     private final WaitingCalls.Account callsOfNode;
     private final Entrance afterCalls = new Entrance(SerialLoop.Lane.CALLS);
@@ -172,8 +172,8 @@ public final class Loop {
      * Returns the limit for calls that may wait for seconds outside the loop's queue: events that wait for room in a
      * full topic, and writes that wait until their topic is ready.
      */
-    public WaitingCalls parkedCalls() {
-        return parkedCalls;
+    public WaitingCalls delayedCalls() {
+        return delayedCalls;
     }
 
     /** Returns the limit for the calls of {@link #callUpdate}. */
@@ -239,6 +239,16 @@ public final class Loop {
 
     public boolean isVirtualTimePaused() {
         return timers instanceof SteppedTime time && time.isStanding();
+    }
+
+    /**
+     * Advances a paused virtual time until a wait has ended, the node is closed, or the limit has passed. In a simulated
+     * cluster the caller drives the time, so blocking on a delayed call would never end. Does nothing within the loop.
+     */
+    public void advanceVirtualTimeUntil(BooleanSupplier hasEnded, Duration limit) {
+        if (timers instanceof SteppedTime time && time.isStanding() && !isWithin()) {
+            time.runUntil(() -> hasEnded.getAsBoolean() || closed, limit);
+        }
     }
 
     // Tasks and inputs, which have no result

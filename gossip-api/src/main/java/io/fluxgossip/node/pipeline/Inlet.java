@@ -21,7 +21,6 @@ import io.fluxgossip.protocol.Written;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.store.Store;
-import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -63,9 +62,7 @@ public final class Inlet {
      */
     private static final Duration MAX_WAIT_AT_END = Duration.ofSeconds(5);
 
-    /**
-     * Limit of {@link #advanceTimeWhile}. It exceeds the deadline of the checks, since a test may have paused the node.
-     */
+    /** Longest virtual time that a waiting call advances. A test may have paused the node beyond any deadline. */
     private static final Duration MAX_VIRTUAL_WAIT = Duration.ofHours(1);
 
     private final Loop loop;
@@ -140,7 +137,7 @@ public final class Inlet {
         String subject = "topic '" + topic + "'";
         this.writesAwaitingJournal = new WaitingCalls().newAccount(subject);
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
-        this.callsAwaitingOpening = loop.parkedCalls().newAccount(subject);
+        this.callsAwaitingOpening = loop.delayedCalls().newAccount(subject);
         this.readiness = readiness;
         this.checks = checks;
         this.firstCheck = mayBeHeldBack ? checks.newCheck() : null;
@@ -293,7 +290,7 @@ public final class Inlet {
             };
             return CallOrder.afterSubscription(
                     BatchWriter.write(elements, encoder, writer, series, limits),
-                    () -> advanceTimeWhile(series::isDelayed));
+                    () -> loop.advanceVirtualTimeUntil(() -> !series.isDelayed(), MAX_VIRTUAL_WAIT));
         });
     }
 
@@ -344,12 +341,13 @@ public final class Inlet {
         }
         CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
         Mono<T> inTurn = order.inTurn(author, check, callsAwaitingLoop, permits, call);
-        if (!isTimeStanding() || !order.delays(author, check)) {
+        if (!loop.isVirtualTimePaused() || !order.delays(author, check)) {
             return inTurn;
         }
         AtomicBoolean isWaiting = new AtomicBoolean(true);
         return CallOrder.afterSubscription(
-                inTurn.doFinally(end -> isWaiting.set(false)), () -> advanceTimeWhile(isWaiting::get));
+                inTurn.doFinally(end -> isWaiting.set(false)),
+                () -> loop.advanceVirtualTimeUntil(() -> !isWaiting.get(), MAX_VIRTUAL_WAIT));
     }
 
     private <T> Mono<T> closedError() {
@@ -364,18 +362,6 @@ public final class Inlet {
         }
         readiness.queryMembersUnlessOpen();
         return firstCheck.await();
-    }
-
-    private boolean isTimeStanding() {
-        return loop.timers() instanceof SteppedTime time && time.isStanding() && !loop.isWithin();
-    }
-
-    /** In a simulated cluster the caller drives the virtual time, so blocking on a delayed call would never end. */
-    private void advanceTimeWhile(BooleanSupplier isWaiting) {
-        if (isTimeStanding()) {
-            ((SteppedTime) loop.timers())
-                    .runUntil(() -> !isWaiting.getAsBoolean() || loop.isClosed(), MAX_VIRTUAL_WAIT);
-        }
     }
 
     private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
