@@ -120,7 +120,8 @@ public final class Engine implements Transport.Host {
         this.handovers = new Handovers(loop, core, members, waits, joining);
         this.durableTopics = new DurableTopics(loop, core, healthMonitor, meters, members, contents);
 
-        this.pipeline = new Pipeline(loop, core, connections, meters, settings.telemetry(), this::listTopics);
+        this.pipeline = new Pipeline(
+                loop, core, connections, meters, settings.telemetry(), settings.heapBudget(), this::listTopics);
 
         TopicFactory topicFactory = new TopicFactory(
                 loop,

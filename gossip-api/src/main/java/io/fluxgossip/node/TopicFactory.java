@@ -87,7 +87,7 @@ final class TopicFactory {
      *
      * @param content the stored content, which supplies the replica; null if the journal has nothing of the topic
      * @param gate opens when the topic is ready
-     * @param mayBeHeldBack see {@link Inlet#mayBeHeldBack}
+     * @param mayBeHeldBack see {@link LocalTopic#mayBeHeldBack}
      * @param journalBarrier supplies the signal of the journal that the result of a write waits for; null if the topic
      *     is not durable
      * @param leave hands the entries over and closes the topic, after it has stopped accepting calls
@@ -114,7 +114,7 @@ final class TopicFactory {
                 replica,
                 foreign,
                 inlet,
-                new LocalTopic.Lifecycle(content, gate, leave),
+                new LocalTopic.Lifecycle(content, gate, mayBeHeldBack, leave),
                 receipts,
                 new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()));
         // An event topic has the meters too, although it records nothing in them.

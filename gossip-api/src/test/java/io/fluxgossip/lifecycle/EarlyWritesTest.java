@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
@@ -18,26 +21,34 @@ import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 import reactor.util.function.Tuple2;
+import reactor.util.function.Tuples;
 
 /** On a strict node that has never been ready, writes wait for the check of their topic. */
 class EarlyWritesTest {
@@ -46,6 +57,9 @@ class EarlyWritesTest {
     private static final TopicSpec<String, String> TEXTS = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
     private static final TopicSpec<String, Long> NUMBERS = TopicSpec.of("t", Codec.utf8(), Codec.json(Long.class));
     private static final TopicSpec<String, String> OTHER = TopicSpec.of("other", Codec.utf8(), Codec.utf8());
+
+    private static final MergingSpec<SiblingsTopic<String, String>> SIBLINGS =
+            TopicSpec.siblings("siblings", Codec.utf8(), Codec.utf8());
 
     /** In a simulated cluster, a write that waits advances the time. */
     @Nested
@@ -178,6 +192,81 @@ class EarlyWritesTest {
         }
 
         @Test
+        void waitingWritesOfEveryKindAreAppliedBeforeTheirTopicIsReady() {
+            cluster.latency(ofMillis(20));
+            GossipNode node = cluster.add("new", NodeSpec::strict);
+            Topic<String, String> checked = node.topic(OTHER);
+            cluster.runUntil(checked.ready().toFuture()::isDone);
+            Topic<String, String> texts = node.topic(TEXTS);
+            // No member holds this topic, so its check ends first.
+            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
+            CompletableFuture<Tuple2<Integer, List<String>>> whenReady = Mono.zip(
+                            texts.ready().then(Mono.fromSupplier(texts::size)),
+                            siblings.ready().then(Mono.fromSupplier(() -> siblings.get("k"))))
+                    .toFuture();
+            // Within the loop, a write does not advance the time.
+            checked.changes(Watch.keys("trigger").updatesOnly())
+                    .contextWrite(GossipNode.INLINE)
+                    .subscribe(change -> {
+                        IntStream.range(0, 200)
+                                .forEach(i -> texts.put("put" + i, "v").subscribe());
+                        siblings.put("k", "a").subscribe();
+                        siblings.update("k", held -> held.get(0) + "b").subscribe();
+                        siblings.update("k", held -> held.get(0) + "c").subscribe();
+                        texts.putAll(Flux.range(0, 1_000).map(i -> Map.entry("all" + i, "v")))
+                                .subscribe();
+                    });
+
+            checked.put("trigger", "v").block(LIMIT);
+            cluster.runUntil(whenReady::isDone);
+
+            assertThat(whenReady).isCompletedWithValue(Tuples.of(1_230, List.of("abc")));
+        }
+
+        @Test
+        void updateThatFailsWithoutAValueRunsAgainWithTheFetchedOne() {
+            cluster.node("n1").topic(SIBLINGS).put("k", "a").block(LIMIT);
+            SiblingsTopic<String, String> siblings =
+                    cluster.add("new", NodeSpec::strict).topic(SIBLINGS);
+
+            siblings.update("k", held -> held.get(0) + "b").block(LIMIT);
+
+            assertThat(siblings.get("k")).containsExactly("ab");
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void nodeThatKeepsOpeningTopicsEndsItsStart(boolean writesToThem) {
+            GossipNode node = cluster.add("new", NodeSpec::strict);
+            for (int room = 0; room < 8; room++) {
+                Topic<String, String> opened = node.topic(TopicSpec.of("room" + room, Codec.utf8(), Codec.utf8()));
+                if (writesToThem) {
+                    opened.put("k", "v").block(LIMIT);
+                }
+                cluster.advance(ofSeconds(30));
+            }
+            cluster.pause("n2", ofMinutes(1));
+            Duration start = cluster.time();
+
+            node.topic(OTHER).put("k", "v").block(LIMIT);
+
+            assertThat(cluster.time()).isEqualTo(start);
+        }
+
+        @Test
+        void timeWithAnUnreadyTopicDoesNotEndTheStart() {
+            GossipNode node = cluster.add("new", NodeSpec::strict);
+            node.topic(OTHER).put("k", "v").block(LIMIT);
+            cluster.advance(ofSeconds(30));
+            Topic<String, Long> heldBack = node.topic(NUMBERS);
+            cluster.advance(ofMinutes(5));
+            cluster.runUntil(heldBack.leave().toFuture()::isDone);
+
+            assertThatThrownBy(() -> node.topic(NUMBERS).put("k0", 1L).block(LIMIT))
+                    .isInstanceOf(NotReadyException.class);
+        }
+
+        @Test
         void writeOnAPausedNodeEndsAfterThePause() {
             Topic<String, String> texts = cluster.add("new", NodeSpec::strict).topic(TEXTS);
             cluster.pause("new", ofSeconds(20));
@@ -208,14 +297,18 @@ class EarlyWritesTest {
     @Nested
     class WithoutMembers {
         private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-        private final GossipNode node = NodeSpec.of("test", "n")
-                .strict()
-                .seeds(Seeds.fixed("elsewhere:1"))
-                .timers(time)
-                .start(new NoNetwork())
-                .blockOptional(LIMIT)
-                .orElseThrow();
+        private final GossipNode node = start(spec -> spec);
         private final Topic<String, String> topic = node.topic(TEXTS);
+
+        private GossipNode start(UnaryOperator<NodeSpec> settings) {
+            return settings.apply(NodeSpec.of("test", "n"))
+                    .strict()
+                    .seeds(Seeds.fixed("elsewhere:1"))
+                    .timers(time)
+                    .start(new NoNetwork())
+                    .blockOptional(LIMIT)
+                    .orElseThrow();
+        }
 
         @AfterEach
         void close() {
@@ -290,6 +383,189 @@ class EarlyWritesTest {
 
             assertThat(later).succeedsWithin(LIMIT);
             echo.dispose();
+        }
+
+        @Test
+        void writesOfAPipelineThatChangesThreadsKeepTheirOrder() {
+            List<CompletableFuture<Version>> results = Flux.range(0, 200)
+                    .concatMap(i -> Mono.just(i).publishOn(Schedulers.parallel()))
+                    .map(i ->
+                            (i % 2 == 0 ? topic.put("user" + i / 2, "here") : topic.remove("user" + i / 2)).toFuture())
+                    .collectList()
+                    .block(LIMIT);
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(LIMIT));
+            assertThat(topic.keys()).isEmpty();
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void closeAppliesALargePutAllWhole(boolean isMap) {
+            CompletableFuture<Void> written = putAll(entries(50_000, "v".repeat(1_000)), isMap);
+
+            node.close();
+
+            assertThat(written).succeedsWithin(LIMIT);
+            assertThat(topic.size()).isEqualTo(50_000);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void removeAfterALargePutAllWins(boolean isMap) {
+            CompletableFuture<Void> written = putAll(entries(20_000, "v"), isMap);
+            CompletableFuture<Version> removed = topic.remove("k19999").toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(CompletableFuture.allOf(written, removed)).succeedsWithin(LIMIT);
+            assertThat(topic.containsKey("k19999")).isFalse();
+            assertThat(topic.size()).isEqualTo(19_999);
+        }
+
+        @Test
+        void removeAfterAPutAllWinsIfTheWaitEndsInItsMiddle() {
+            CompletableFuture<Void> written = topic.putAll(entries(20_000, "v").doOnNext(entry -> {
+                        if (entry.getKey().equals("k5000")) {
+                            time.advanceTimeBy(ofSeconds(10));
+                        }
+                    }))
+                    .toFuture();
+
+            topic.remove("k19999").block(LIMIT);
+
+            assertThat(written).succeedsWithin(LIMIT);
+            assertThat(topic.size()).isEqualTo(19_999);
+        }
+
+        @Test
+        void putAllStopsAtARefusedEntryAlthoughItsPublisherGoesOn() {
+            CompletableFuture<Void> written = topic.putAll(Flux.concat(
+                            entries(1_000, "before"),
+                            entries(1, "v".repeat(70_000)),
+                            entries(2_000, "after"),
+                            Flux.never()))
+                    .toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(written).failsWithin(LIMIT).withThrowableThat().withCauseInstanceOf(WriteRefusedException.class);
+            assertThat(topic.snapshot().values()).hasSize(1_000).containsOnly("before");
+        }
+
+        @Test
+        void errorOfAPublisherFollowsItsEntries() {
+            CompletableFuture<Integer> sizeAtError = topic.putAll(
+                            entries(1_000, "v").concatWith(Mono.error(new IllegalStateException())))
+                    .then(Mono.just(-1))
+                    .onErrorResume(IllegalStateException.class, failure -> Mono.just(topic.size()))
+                    .toFuture();
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(sizeAtError).succeedsWithin(LIMIT).isEqualTo(1_000);
+        }
+
+        @Test
+        void cancelledPutAllWritesOnlyItsFirstBatch() {
+            topic.putAll(entries(5_000, "v")).subscribe().dispose();
+
+            node.close();
+
+            assertThat(topic.size()).isEqualTo(256);
+        }
+
+        @ParameterizedTest
+        @CsvSource({"1000, 9999999, 99999999", "99999, 100000, 99999999", "99999, 9999999, 250000"})
+        void putAllRunsAheadUpToTheTightestLimitAndCloseAppliesTheRest(int maxKeys, long maxBytes, long heapBudget) {
+            AtomicInteger requested = new AtomicInteger();
+            Flux<Map.Entry<String, String>> entries =
+                    Flux.range(0, 10_000).map(i -> Map.entry("k", "%099d".formatted(requested.incrementAndGet())));
+            Topic<String, String> limited;
+            try (GossipNode small = start(spec -> spec.heapBudget(heapBudget))) {
+                limited = small.topic(TEXTS.maxKeys(maxKeys).maxBytes(maxBytes));
+
+                limited.putAll(entries).subscribe();
+
+                assertThat(requested).hasValueBetween(1_000, 1_600);
+            }
+            assertThat(limited.get("k")).endsWith("010000");
+        }
+
+        @Test
+        void closeDoesNotWaitForASilentPublisher() {
+            topic.putAll(entries(1_000, "v").concatWith(Flux.never())).subscribe();
+
+            node.close();
+
+            assertThat(node.onDispose().toFuture()).isDone();
+            assertThat(topic.size()).isEqualTo(1_000);
+        }
+
+        @Test
+        void eventsBeyondTheRoomOfTheirTopicFollowInOrder() {
+            EventTopic<Integer> events = node.topic(TopicSpec.events("e", Codec.json(Integer.class))
+                    .maxBytes(20_000)
+                    .keep(ofSeconds(20)));
+            List<Integer> received = new CopyOnWriteArrayList<>();
+            events.payloads().contextWrite(GossipNode.INLINE).subscribe(received::add);
+            CompletableFuture<Void> sent =
+                    events.publishAll(Flux.range(0, 5_000)).toFuture();
+
+            await(() -> {
+                time.advanceTimeBy(ofSeconds(1));
+                return sent.isDone();
+            });
+
+            assertThat(sent).isCompleted();
+            await(() -> received.size() == 5_000);
+            assertThat(received).isSorted().doesNotHaveDuplicates();
+        }
+
+        @Test
+        void updateWhoseFunctionWaitsForAWriteOfItsOwnEnds() {
+            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
+            siblings.put("k", "a").subscribe();
+            CompletableFuture<Void> isWaiting = new CompletableFuture<>();
+            CompletableFuture<Version> updated = siblings.update("k", old -> {
+                        CompletableFuture<Version> own =
+                                siblings.put("log", "v").toFuture();
+                        isWaiting.complete(null);
+                        assertThat(own).succeedsWithin(LIMIT);
+                        return String.join("", old) + "b";
+                    })
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .toFuture();
+            assertThat(isWaiting).succeedsWithin(LIMIT);
+
+            time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(updated).succeedsWithin(LIMIT);
+            assertThat(siblings.get("k")).containsExactly("ab");
+        }
+
+        @Test
+        void deadlineRunsOnAfterAWriteIsCancelled() {
+            topic.put("k", "first attempt").subscribe().dispose();
+            time.advanceTimeBy(ofSeconds(9));
+            CompletableFuture<Version> second = topic.put("k", "second attempt").toFuture();
+
+            time.advanceTimeBy(ofSeconds(1));
+
+            assertThat(second).succeedsWithin(LIMIT);
+        }
+
+        private static Flux<Map.Entry<String, String>> entries(int count, String value) {
+            return Flux.range(0, count).map(i -> Map.entry("k" + i, value));
+        }
+
+        private CompletableFuture<Void> putAll(Flux<Map.Entry<String, String>> entries, boolean isMap) {
+            Mono<Void> written = isMap
+                    ? entries.collectMap(Map.Entry::getKey, Map.Entry::getValue, LinkedHashMap::new)
+                            .flatMap(topic::putAll)
+                    : topic.putAll(entries);
+            return written.toFuture();
         }
 
         @Test

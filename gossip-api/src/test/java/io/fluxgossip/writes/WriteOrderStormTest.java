@@ -44,11 +44,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
- * One thread makes random writes of every kind without waiting for any, while they are delayed, and then ends the node.
- * The store must hold what the same writes give one after the other.
+ * One thread, or one pipeline that changes threads, makes random writes of every kind without waiting for any, while
+ * they are delayed. Then the node ends. The store must hold what the same writes give one after the other.
  */
 @Tag("storm")
 class WriteOrderStormTest {
@@ -71,7 +73,9 @@ class WriteOrderStormTest {
         /** An inline subscriber occupies the loop. */
         BUSY_LOOP,
         /** The node is strict and has not found its cluster. Conditional writes would wait for more than the check. */
-        PENDING_CHECK
+        PENDING_CHECK,
+        /** The writes to a strict node come from changing threads. These may overtake a repeated update. */
+        PENDING_CHECK_AND_CHANGING_THREADS
     }
 
     /** The call that follows the last write. */
@@ -88,7 +92,7 @@ class WriteOrderStormTest {
 
     @ParameterizedTest
     @MethodSource("delaysAndEnds")
-    void writesOfOneThreadAreStoredInTheirOrder(Delay delay, End end) {
+    void writesAreStoredInTheirOrder(Delay delay, End end) {
         StormSeeds.each("order of writes", 250, seed -> new Run(delay, seed).check(end));
     }
 
@@ -128,7 +132,7 @@ class WriteOrderStormTest {
             CompletableFuture<List<Integer>> received =
                     node.topic(EVENTS).payloads().collectList().toFuture();
             Runnable writeAndEnd = () -> {
-                IntStream.range(0, WRITES).forEach(this::write);
+                writeAll();
                 switch (end) {
                     case CLOSE -> node.close();
                     case LEAVE -> node.leave().subscribe();
@@ -168,6 +172,19 @@ class WriteOrderStormTest {
                 Map<String, String> stored = new HashMap<>();
                 restarted.topic(SIBLINGS).snapshot().forEach((key, list) -> stored.put(key, String.join("|", list)));
                 assertThat(stored).isEqualTo(siblings);
+            }
+        }
+
+        private void writeAll() {
+            if (delay == Delay.PENDING_CHECK_AND_CHANGING_THREADS) {
+                List<Scheduler> threads =
+                        List.of(Schedulers.parallel(), Schedulers.single(), Schedulers.boundedElastic());
+                Flux.range(0, WRITES)
+                        .concatMap(number -> Mono.fromRunnable(() -> write(number))
+                                .subscribeOn(threads.get(random.nextInt(threads.size()))))
+                        .blockLast(LIMIT);
+            } else {
+                IntStream.range(0, WRITES).forEach(this::write);
             }
         }
 
@@ -213,7 +230,7 @@ class WriteOrderStormTest {
         }
 
         private int batchSize() {
-            return delay == Delay.PENDING_CHECK && random.nextInt(4) == 0 ? 600 : 1;
+            return delay != Delay.BUSY_LOOP && random.nextInt(4) == 0 ? 600 : 1;
         }
 
         private Mono<?> conditionalWrite(String key, String value) {
@@ -254,7 +271,7 @@ class WriteOrderStormTest {
 
         private Mono<?> toSiblings(String key, String value) {
             SiblingsTopic<String, String> topic = node.topic(SIBLINGS);
-            return switch (random.nextInt(3)) {
+            return switch (random.nextInt(delay == Delay.PENDING_CHECK_AND_CHANGING_THREADS ? 2 : 3)) {
                 case 0 -> {
                     siblings.put(key, value);
                     yield topic.put(key, value);

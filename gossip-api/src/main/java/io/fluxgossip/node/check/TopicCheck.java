@@ -109,8 +109,8 @@ final class TopicCheck {
             assert loop.isWithin();
             topic.codec().setFailureListener(this::request);
             topic.foreignEntries().setListener(this::request);
-            boolean isOnTrial = topic.inlet().mayBeHeldBack()
-                    && !node.core.holders(topic.name()).isEmpty();
+            boolean isOnTrial =
+                    topic.mayBeHeldBack() && !node.core.holders(topic.name()).isEmpty();
             phase = isOnTrial ? Phase.ON_TRIAL : Phase.ADMITTED;
             if (!isOnTrial) {
                 holdBack(null);

@@ -22,8 +22,10 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class TopicChecks {
 
-    /** A node that does not call {@code ready()} counts as ready when all its topics have been ready for this long. */
+    /** A node that does not call {@code ready()} counts as ready after this much time with all its topics ready. */
     private static final long READY_AFTER_MILLIS = 60_000;
+
+    private static final long PAUSED = Long.MAX_VALUE;
 
     final Loop loop;
     final GossipCore core;
@@ -41,8 +43,11 @@ public final class TopicChecks {
     private final Set<String> heldBack = ConcurrentHashMap.newKeySet();
     private final boolean isStrict;
 
-    /** The time at which {@link #unready} became empty; {@link Long#MAX_VALUE} before that, and while it is not. */
-    private volatile long allReadyMillis = Long.MAX_VALUE;
+    /** The time at which {@link #READY_AFTER_MILLIS} is used up; {@link #PAUSED} while no time counts. */
+    private volatile long startEndsMillis = PAUSED;
+
+    /** The part of {@link #READY_AFTER_MILLIS} that was left at the last pause. */
+    private long remainingMillis = READY_AFTER_MILLIS;
 
     private volatile boolean wasReady;
     private volatile boolean isApplicationStarting;
@@ -57,22 +62,35 @@ public final class TopicChecks {
         this.isStrict = isStrict;
     }
 
-    /** Returns the signal that a topic waits for after its entries have arrived; see {@link TopicCheck#admission}. */
+    /**
+     * Returns the signal that a topic waits for after its entries have arrived: its {@link TopicCheck#admission}, and
+     * the writes that have waited for that. It completes within the loop.
+     */
     public Mono<Void> onOpened(LocalTopic<?, ?> topic) {
         assert loop.isWithin();
-        if (topic.inlet().mayBeHeldBack()) {
-            allReadyMillis = Long.MAX_VALUE;
-            unready.add(topic.name());
-        }
         TopicCheck check = new TopicCheck(this, topic);
         checks.put(topic.name(), check);
-        return check.admission().doOnSuccess(admitted -> onSettled(topic.name()));
+        if (!topic.mayBeHeldBack()) {
+            return check.admission();
+        }
+        if (unready.isEmpty() && !hasServedLongEnough()) {
+            remainingMillis = Math.min(remainingMillis, startEndsMillis - loop.now());
+            startEndsMillis = PAUSED;
+        }
+        unready.add(topic.name());
+        return check.admission()
+                .then(topic.inlet().whenParkedCallsApplied())
+                .doOnSuccess(admitted -> onSettled(topic.name()));
     }
 
     private void onSettled(String topic) {
-        if (unready.remove(topic) && unready.isEmpty()) {
-            allReadyMillis = loop.now();
+        if (unready.remove(topic) && unready.isEmpty() && startEndsMillis == PAUSED) {
+            startEndsMillis = loop.now() + remainingMillis;
         }
+    }
+
+    private boolean hasServedLongEnough() {
+        return loop.now() >= startEndsMillis;
     }
 
     public void onClosed(String topic) {
@@ -93,7 +111,7 @@ public final class TopicChecks {
 
     /** Returns whether a topic that is opened at this moment may be held back. Safe for any thread. */
     public boolean mayHoldBackNewTopic() {
-        boolean hasBeenReady = wasReady || loop.now() - allReadyMillis >= READY_AFTER_MILLIS;
+        boolean hasBeenReady = wasReady || hasServedLongEnough();
         return isStrict && (isApplicationStarting || !hasBeenReady);
     }
 

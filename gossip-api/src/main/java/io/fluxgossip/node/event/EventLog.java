@@ -132,6 +132,10 @@ public final class EventLog {
             return result != null;
         }
 
+        boolean isWritten() {
+            return unwritten.isEmpty();
+        }
+
         void finish(Mono<Version> outcome) {
             result = outcome;
             OneTimeSignal signal = whenFinished;
@@ -225,7 +229,11 @@ public final class EventLog {
      * @param encoder creates the value of an event
      */
     <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
-        return inlet.callAll(payloads, encoder, limits, batch -> writeOrEnqueue(batch, 0), this::outcomeOf);
+        return inlet.callAll(
+                payloads,
+                encoder,
+                new Inlet.Batches<>(
+                        limits, Bytes::size, values -> writeOrEnqueue(values, 0), Batch::isWritten, this::outcomeOf));
     }
 
     /**
@@ -264,6 +272,7 @@ public final class EventLog {
 
         WriteRefusedException refusal = written.refusal();
         if (refusal == null) {
+            batch.unwritten = List.of();
             Bytes lastKey = writes.get(writes.size() - 1).key();
             batch.finish(Mono.just(Objects.requireNonNull(replica.get(lastKey), "it was written")
                     .version()));

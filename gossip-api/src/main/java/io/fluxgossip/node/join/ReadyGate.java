@@ -134,12 +134,7 @@ public final class ReadyGate {
         });
     }
 
-    /** Returns whether the topic is ready, and writes that have waited for that have yet to be started. */
-    public boolean isStartingWrites() {
-        return isOpen && !writes.isIdle();
-    }
-
-    /** Completes when {@link #isStartingWrites} has ended for the writes that wait at the subscription. */
+    /** Completes when the writes that wait at the subscription have been started; at once if the topic is not ready. */
     public Mono<Void> whenWritesStarted() {
         return Mono.defer(() -> isOpen ? writes.whenPassed() : Mono.empty());
     }

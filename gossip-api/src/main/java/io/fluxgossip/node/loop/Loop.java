@@ -176,7 +176,7 @@ public final class Loop {
         return delayedCalls;
     }
 
-    /** Returns the limit for the calls of {@link #callUpdate}. */
+    /** Returns the limit for the calls of {@link #call} and {@link #callOrPark}. */
     public WaitingCalls waitingCalls() {
         return waitingCalls;
     }
@@ -242,8 +242,8 @@ public final class Loop {
     }
 
     /**
-     * Advances a paused virtual time until a wait has ended, the node is closed, or the limit has passed. In a simulated
-     * cluster the caller drives the time, so blocking on a delayed call would never end. Does nothing within the loop.
+     * Advances a paused virtual time until a wait has ended, the node is closed, or the limit has passed. In a
+     * simulation the caller drives the time, so blocking on a delayed call would never end. Does nothing in the loop.
      */
     public void advanceVirtualTimeUntil(BooleanSupplier hasEnded, Duration limit) {
         if (timers instanceof SteppedTime time && time.isStanding() && !isWithin()) {
@@ -401,18 +401,49 @@ public final class Loop {
      * the loop is busy, the call is queued, within the limit of {@link WaitingCalls}.
      */
     public <T> Mono<T> call(Callable<T> work) {
-        return callUpdate(withStatusCheck(work), null, callsOfNode, 1);
+        return Mono.create(
+                sink -> start(new Call<>(withStatusCheck(work), sink, callsOfNode, 1, /* isWait= */ false), null));
     }
 
     /**
-     * Runs a call like {@link #call}, but requests no status check.
+     * Runs a call to a topic like {@link #call}, unless it is parked when its turn comes. It requests no status check.
      *
-     * @param permits the share of the {@link WaitingCalls} limit that the call holds while it waits; 0 for a
-     *     step of work that was accepted earlier, which is never refused or delayed
+     * @param permits the share of the {@link WaitingCalls} limit that the call holds while it is queued or parked; 0
+     *     for a step of work that was accepted earlier, which is never refused or delayed
+     * @param caller identifies the calls among which this one keeps its place, usually by their thread
      */
-    public <T> Mono<T> callUpdate(
-            Callable<T> work, @Nullable CallSequence ofTopic, WaitingCalls.Account account, int permits) {
-        return Mono.create(sink -> start(new Call<>(work, sink, account, permits, /* isWait= */ false), ofTopic));
+    public <T> Mono<T> callOrPark(
+            Callable<T> work,
+            CallSequence ofTopic,
+            WaitingCalls.Account account,
+            int permits,
+            Parking parking,
+            Object caller) {
+        return Mono.create(sink -> start(new ParkableCall<>(work, sink, account, permits, parking, caller), ofTopic));
+    }
+
+    /** Decides whether a call that has reached the loop has to wait there. */
+    public interface Parking {
+
+        /** Returns false if neither the topic nor any parked call could delay a new call. Safe for any thread. */
+        boolean mayPark();
+
+        /** Called within the loop. Returns false if the call is to run at once, and otherwise resumes it later. */
+        boolean tryPark(Object caller, ParkedCall call);
+    }
+
+    /** A call that waits within the loop. Unlike a queued call, it has no effect if it is cancelled. */
+    public interface ParkedCall {
+
+        /** Lets the subscriber cancel the call, which runs this action on the cancelling thread. */
+        default void onCancel(Runnable action) {}
+
+        default boolean isCancelled() {
+            return false;
+        }
+
+        /** Runs the call unless it is cancelled, and returns its permits. Called once, within the loop. */
+        void resume();
     }
 
     /**
@@ -426,7 +457,7 @@ public final class Loop {
 
     private void start(Call<?> call, @Nullable CallSequence ofTopic) {
         serialLoop.reserveStack();
-        if (!serialLoop.tryRunDirectly(call)) {
+        if (call.mayPark() || !serialLoop.tryRunDirectly(call)) {
             call.admission = call.account.acquire(call.permits, mayBlock);
             if (call.admission == WaitingCalls.Admission.REFUSED) {
                 call.sink.error(call.account.overloadError());
@@ -440,12 +471,12 @@ public final class Loop {
     }
 
     /** One call. The second of two steps, the end of the work and the return of the caller, emits its result. */
-    private final class Call<T> implements Runnable, Delivery.Result {
+    private class Call<T> implements Runnable, Delivery.Result {
         private static final int READY = 2;
         private static final int EMITTED = 3;
 
         private final Callable<T> work;
-        private final MonoSink<T> sink;
+        final MonoSink<T> sink;
         private final WaitingCalls.Account account;
         private final int permits;
         private final boolean isWait;
@@ -478,6 +509,15 @@ public final class Loop {
             } catch (Throwable thrown) {
                 failure = thrown;
             }
+            onWorkEnded();
+        }
+
+        /** Returns whether the call needs its permits even if the loop is idle. */
+        boolean mayPark() {
+            return false;
+        }
+
+        final void onWorkEnded() {
             if (steps.incrementAndGet() == READY) {
                 emitElsewhere();
             }
@@ -508,6 +548,70 @@ public final class Loop {
                 sink.error(failure);
             } else {
                 sink.success(result);
+            }
+        }
+    }
+
+    private final class ParkableCall<T> extends Call<T> implements ParkedCall {
+        private final Parking parking;
+        private final Object caller;
+        private boolean wasParked;
+        private volatile boolean isCancelled;
+
+        ParkableCall(
+                Callable<T> work,
+                MonoSink<T> sink,
+                WaitingCalls.Account account,
+                int permits,
+                Parking parking,
+                Object caller) {
+            super(work, sink, account, permits, /* isWait= */ false);
+            this.parking = parking;
+            this.caller = caller;
+        }
+
+        @Override
+        boolean mayPark() {
+            return parking.mayPark();
+        }
+
+        @Override
+        public void run() {
+            wasParked = parking.tryPark(caller, this);
+            if (!wasParked) {
+                super.run();
+            }
+        }
+
+        @Override
+        public void onCancel(Runnable action) {
+            sink.onCancel(() -> {
+                isCancelled = true;
+                action.run();
+            });
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return isCancelled;
+        }
+
+        @Override
+        public void resume() {
+            if (isCancelled) {
+                onWorkEnded();
+            } else {
+                super.run();
+            }
+        }
+
+        /** Calls park in a simulation too, whose virtual time must see their results. */
+        @Override
+        public void emitElsewhere() {
+            if (wasParked) {
+                delivery.resultScheduler().schedule(this::emitOnce);
+            } else {
+                super.emitElsewhere();
             }
         }
     }

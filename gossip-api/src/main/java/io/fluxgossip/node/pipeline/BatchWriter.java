@@ -1,16 +1,19 @@
 package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.model.Limits;
+import io.fluxgossip.node.loop.OneTimeSignal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -26,13 +29,17 @@ import reactor.util.context.Context;
  * meanwhile form the next one. If the publisher or the encoder fails, the queued elements are still written before the
  * error is emitted. If a write fails, the publisher is cancelled and the rest is dropped.
  *
+ * <p>If a batch has to wait, the writer <i>runs ahead</i>: it submits further batches at once, so that they precede
+ * later calls of its thread. It does so while the topic and the heap have room for them, until the publisher pauses.
+ *
  * <p>Elements are requested and encoded on the publisher's threads, or on the thread that delivers the result of a
  * batch, never within the loop.
  *
  * @param <T> the type of the publisher's elements
  * @param <W> the type of an encoded write
+ * @param <R> the type of the result of a batch within the loop
  */
-final class BatchWriter<T, W> implements CoreSubscriber<T> {
+final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
 
     /** Largest number of elements that are requested, or written, at once. */
     private static final int MAX_BATCH_SIZE = Queues.SMALL_BUFFER_SIZE;
@@ -40,12 +47,17 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
     /** Limit on the memory of the requested elements, assuming that each has the largest allowed size. */
     private static final long MAX_REQUESTED_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
-    /** Number of elements that are requested ahead. More are requested when three quarters of them are written. */
+    // Heap of a batch that is ahead, in addition to its keys and values
+    private static final long ENTRY_OVERHEAD_BYTES = 150;
+    private static final long BATCH_OVERHEAD_BYTES = 1_000;
+
+    /** Number of elements that are requested ahead. More are requested when three quarters of them are taken. */
     private final int window;
 
     private final Function<T, W> encoder;
-    private final Function<List<W>, ? extends Mono<?>> writer;
-    private final CallOrder.Series series;
+    private final Inlet.Batches<W, R> batches;
+    private final Inlet inlet;
+    private final ParkedCalls.OfTopic parking;
     private final MonoSink<Void> sink;
 
     private final Queue<W> pending = Queues.<W>get(MAX_BATCH_SIZE).get();
@@ -53,7 +65,7 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
     /** Calls of {@link #drain} that have not been served yet. The thread that raises it from 0 serves them. */
     private final AtomicInteger drainRequests = new AtomicInteger();
 
-    private @Nullable Subscription upstream;
+    private final Operators.DeferredSubscription upstream = new Operators.DeferredSubscription();
 
     /** The error of the publisher or the encoder, which is emitted after the queued writes; null if there is none. */
     private @Nullable Throwable failure;
@@ -67,35 +79,40 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
     /** Whether the result has been emitted, or its subscriber has cancelled. */
     private volatile boolean isTerminated;
 
-    private int writtenSinceRequest;
+    private int submittedSinceRequest;
+    private long submittedBatches;
+    private long entriesAhead;
+    private long bytesAhead;
 
-    /**
-     * Writes until the publisher completes, or it or a write fails.
-     *
-     * @param encoder creates the write for one element
-     * @param writer applies a batch; completes when it is written
-     */
-    static <T, W> Mono<Void> write(
-            Publisher<? extends T> elements,
+    /** The number of the last batch that the loop has written whole. Belongs to the loop. */
+    private long lastWritten;
+
+    /** A batch that was submitted ahead. Its result submits it again if the loop has skipped it. */
+    private record Ahead<R>(Disposable submission, Mono<R> result, long heapBytes) {}
+
+    private final Queue<Ahead<R>> ahead = new ArrayDeque<>();
+
+    /** Completes when a writer that had to wait has caught up with its publisher; null if it has. */
+    private volatile @Nullable OneTimeSignal catchingUp;
+
+    BatchWriter(
             Function<T, W> encoder,
-            Function<List<W>, ? extends Mono<?>> writer,
-            CallOrder.Series series,
-            Limits limits) {
-        return Mono.create(
-                sink -> elements.subscribe(new BatchWriter<>(encoder, writer, series, limits.maxEntryBytes(), sink)));
+            Inlet.Batches<W, R> batches,
+            Inlet inlet,
+            ParkedCalls.OfTopic parking,
+            MonoSink<Void> sink) {
+        this.window = (int) Math.max(
+                1,
+                Math.min(MAX_BATCH_SIZE, MAX_REQUESTED_BYTES / batches.limits().maxEntryBytes()));
+        this.encoder = encoder;
+        this.batches = batches;
+        this.inlet = inlet;
+        this.parking = parking;
+        this.sink = sink;
     }
 
-    private BatchWriter(
-            Function<T, W> encoder,
-            Function<List<W>, ? extends Mono<?>> writer,
-            CallOrder.Series series,
-            int maxEntryBytes,
-            MonoSink<Void> sink) {
-        this.window = (int) Math.max(1, Math.min(MAX_BATCH_SIZE, MAX_REQUESTED_BYTES / maxEntryBytes));
-        this.encoder = encoder;
-        this.writer = writer;
-        this.series = series;
-        this.sink = sink;
+    boolean hasCaughtUp() {
+        return catchingUp == null;
     }
 
     @Override
@@ -105,10 +122,9 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
 
     @Override
     public void onSubscribe(Subscription subscription) {
-        if (Operators.validate(upstream, subscription)) {
-            upstream = subscription;
+        if (upstream.set(subscription)) {
             sink.onCancel(this::cancel);
-            writtenSinceRequest = window; // causes the first request, for a whole window
+            submittedSinceRequest = window; // causes the first request, for a whole window
             drain();
         }
     }
@@ -129,7 +145,7 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
             Exceptions.throwIfJvmFatal(fault);
             onError(fault);
         }
-        upstream().cancel();
+        upstream.cancel();
     }
 
     @Override
@@ -149,13 +165,10 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
         drain();
     }
 
-    private Subscription upstream() {
-        return Objects.requireNonNull(upstream, "it has called onSubscribe");
-    }
-
     private void cancel() {
         isTerminated = true;
-        upstream().cancel();
+        upstream.cancel();
+        drain();
     }
 
     /** Runs {@link #writeOrRequestNext} on one thread at a time, and once more if it was called meanwhile. */
@@ -174,30 +187,49 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
      * publisher that emits within {@code request} thus fills a whole batch before that is written.
      */
     private void writeOrRequestNext() {
-        boolean hasJustRequested = false;
-        while (!isWriting && !isTerminated) {
+        while (!isTerminated) {
+            boolean wasWriting = isWriting;
             boolean wasUpstreamDone = isUpstreamDone; // read before the queue, so that no last element is missed
-            List<W> batch = pollBatch();
-            if (!batch.isEmpty()) {
-                if (!hasJustRequested) {
-                    series.onQueuedBatch();
-                }
-                hasJustRequested = false;
-                writeBatch(batch);
-            } else if (wasUpstreamDone) {
-                terminate(failure);
-            } else if (writtenSinceRequest >= window - window / 4) {
-                int demand = writtenSinceRequest;
-                writtenSinceRequest = 0;
-                series.request(upstream(), demand);
-                hasJustRequested = true;
+            if (!wasWriting && !ahead.isEmpty()) {
+                await(takeAhead().result);
+            } else if (wasWriting && !mayRunAhead()) {
+                return;
+            } else if (!pending.isEmpty()) {
+                submit(pollBatch(), /* isAhead= */ wasWriting);
+            } else if (!wasUpstreamDone && submittedSinceRequest >= window - window / 4) {
+                int demand = submittedSinceRequest;
+                submittedSinceRequest = 0;
+                upstream.request(demand);
+            } else if (wasWriting) {
+                return;
             } else {
-                series.pause();
+                onCaughtUp();
+                if (wasUpstreamDone) {
+                    emitResult();
+                }
                 return;
             }
         }
-        if (isTerminated && !isWriting) {
-            series.pause();
+        while (!ahead.isEmpty()) {
+            takeAhead().submission.dispose();
+        }
+        onCaughtUp();
+    }
+
+    /** Each entry that was ever submitted ahead counts as a new key. */
+    private boolean mayRunAhead() {
+        Limits limits = batches.limits();
+        return !hasCaughtUp()
+                && entriesAhead < limits.maxKeys()
+                && bytesAhead < limits.maxBytes()
+                && parking.hasRoomAhead();
+    }
+
+    private void onCaughtUp() {
+        OneTimeSignal signal = catchingUp;
+        catchingUp = null;
+        if (signal != null) {
+            signal.complete();
         }
     }
 
@@ -209,30 +241,62 @@ final class BatchWriter<T, W> implements CoreSubscriber<T> {
         return batch;
     }
 
-    private void writeBatch(List<W> batch) {
-        isWriting = true;
-        writer.apply(batch).subscribe(null, this::onBatchFailed, () -> onBatchWritten(batch.size()));
+    /** The loop skips a batch that is ahead if the one before it was refused, or has events that wait for room. */
+    private void submit(List<W> batch, boolean isAhead) {
+        long number = ++submittedBatches;
+        submittedSinceRequest += batch.size();
+        if (hasCaughtUp()) {
+            catchingUp = inlet.beginCatchUpIfDelayed();
+        }
+        Callable<R> write = () -> {
+            R result = batches.write().apply(batch);
+            if (batches.isWhole().test(result)) {
+                lastWritten = number;
+            }
+            return result;
+        };
+        Mono<R> inTurn = inlet.callBatch(write, !hasCaughtUp());
+        if (isAhead) {
+            long bytes = batch.stream().mapToLong(batches.bytes()).sum();
+            long heapBytes = bytes + batch.size() * ENTRY_OVERHEAD_BYTES + BATCH_OVERHEAD_BYTES;
+            entriesAhead += batch.size();
+            bytesAhead += bytes;
+            parking.addBytesAhead(heapBytes);
+            Mono<R> early = inlet.callBatch(
+                            () -> lastWritten == number - 1 ? write.call() : null, /* isCatchingUp= */ true)
+                    .share();
+            ahead.add(new Ahead<>(early.onErrorComplete().subscribe(), early.switchIfEmpty(inTurn), heapBytes));
+        } else {
+            await(inTurn);
+        }
     }
 
-    private void onBatchWritten(int count) {
-        writtenSinceRequest += count;
+    private Ahead<R> takeAhead() {
+        parking.addBytesAhead(-ahead.element().heapBytes);
+        return ahead.remove();
+    }
+
+    private void await(Mono<R> batch) {
+        isWriting = true;
+        batches.outcome().apply(batch).subscribe(null, this::onBatchFailed, this::onBatchWritten);
+    }
+
+    private void onBatchWritten() {
         isWriting = false;
         drain();
     }
 
     private void onBatchFailed(Throwable refusal) {
-        upstream().cancel();
-        terminate(refusal);
+        cancel();
+        sink.error(refusal);
     }
 
-    /** Emits the result: the error, or completion if it is null. */
-    private void terminate(@Nullable Throwable fault) {
+    private void emitResult() {
         isTerminated = true;
-        series.pause();
-        if (fault == null) {
+        if (failure == null) {
             sink.success();
         } else {
-            sink.error(fault);
+            sink.error(failure);
         }
     }
 }

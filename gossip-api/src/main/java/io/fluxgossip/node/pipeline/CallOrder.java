@@ -9,29 +9,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Keeps the calls of each thread in order, although some have to wait in front of the loop. While a call waits here,
- * all further calls of its thread wait behind it. A call waits for one of two things:
+ * Makes a call wait in front of the loop for a queued {@code update} of its thread to its key, and all further calls of
+ * that thread behind it. An update is repeated after a conflict, and the repetition is a new call of the loop. Without
+ * this wait, it would be overtaken, and n queued updates of one key would need n² attempts.
  *
- * <ul>
- *   <li>The first check of its topic on a strict node; see {@link PendingChecks}.
- *   <li>A queued {@code update} of its thread to its key. An update is repeated after a conflict, and the repetition is
- *       a new call of the loop. Without this wait, n queued updates of one key would also need n² attempts.
- * </ul>
- *
- * <p>The function of an update, and the publisher of a {@link Series}, may wait for calls of their own. So these calls
- * have an order apart from their thread's, and only its later calls wait behind them.
+ * <p>The function of an update may wait for calls of its own. So these calls have an order apart from their thread's,
+ * and only its later calls wait behind them.
  */
 final class CallOrder {
 
@@ -53,7 +44,7 @@ final class CallOrder {
     private final Loop loop;
     private final Scheduler resultThreads;
 
-    // Both maps are empty unless the loop is busy or a check is pending.
+    // Both maps are empty unless the loop is busy or calls are parked.
 
     /** The end of each update that has not been applied when its subscription returned. */
     private final Map<Caller, OneTimeSignal> queuedUpdates = new ConcurrentHashMap<>();
@@ -73,21 +64,15 @@ final class CallOrder {
         return lines.isEmpty() && queuedUpdates.isEmpty();
     }
 
-    /** Returns whether a call has to wait for the check or behind other calls; see {@link #inTurn}. */
-    boolean delays(Caller caller, @Nullable OneTimeSignal check) {
+    /** Returns whether a call has to wait behind other calls that wait here. */
+    boolean delays(Caller caller) {
         Line line = lines.get(caller.sequence);
-        return (check != null && !check.hasHappened()) || (line != null && line.gate.delays(caller.sequence));
+        return line != null && line.gate.delays(caller.sequence);
     }
 
-    /**
-     * Returns a call that waits for its turn. The caller subscribes to it at once.
-     *
-     * @param check ends when the topic has been checked; null if the call need not wait for that
-     */
-    <T> Mono<T> inTurn(
-            Caller caller, @Nullable OneTimeSignal check, WaitingCalls.Account account, int permits, Mono<T> call) {
-        Mono<T> whenFirst = Mono.defer(() ->
-                after(check, caller, Mono.defer(() -> after(queuedUpdates.get(caller), caller, call))));
+    /** Returns a call that waits for its turn. The caller subscribes to it at once. */
+    <T> Mono<T> inTurn(Caller caller, WaitingCalls.Account account, int permits, Mono<T> call) {
+        Mono<T> whenFirst = Mono.defer(() -> afterQueuedUpdate(caller, call));
         Line line = lines.get(caller.sequence);
         if (line == null || !line.gate.delays(caller.sequence)) {
             return whenFirst;
@@ -96,14 +81,15 @@ final class CallOrder {
         return line.gate.inTurn(caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
     }
 
-    /** If the signal has yet to happen, this closes the gate of the caller until the call has been submitted. */
-    private <T> Mono<T> after(@Nullable OneTimeSignal signal, Caller caller, Mono<T> call) {
-        if (signal == null || signal.hasHappened()) {
+    /** If the caller has queued an update of the key, this closes its gate until the call has been submitted. */
+    private <T> Mono<T> afterQueuedUpdate(Caller caller, Mono<T> call) {
+        OneTimeSignal update = queuedUpdates.get(caller);
+        if (update == null || update.hasHappened()) {
             return call;
         }
         OneTimeSignal submitted = new OneTimeSignal();
         submitted.asMono().subscribe(null, null, closeGate(caller)::open);
-        return signal.asMono()
+        return update.asMono()
                 .publishOn(resultThreads)
                 .doOnCancel(submitted::complete)
                 .then(afterSubscription(call.publishOn(resultThreads), submitted::complete));
@@ -156,76 +142,6 @@ final class CallOrder {
             Line line = lines.get(run);
             if (line != null) {
                 line.gate.whenPassed().subscribe(null, null, closeGate(caller)::open);
-            }
-        }
-    }
-
-    /**
-     * The batches of one {@code putAll} or {@code publishAll}. A batch that has waited here keeps the turn for the
-     * elements that are at hand: those that were queued meanwhile, and those that the publisher emits within a request.
-     * So they are written before later calls of the thread, and before the node closes, as if the first batch had not
-     * waited.
-     */
-    final class Series {
-
-        /** Longest time for which a turn is kept, since a publisher may be endless, and events may wait for room. */
-        private static final long MAX_TURN_MILLIS = 5_000;
-
-        private record Turn(Caller caller, OrderedGate gate, Disposable.Swap limit) {}
-
-        private final AtomicReference<@Nullable Turn> turn = new AtomicReference<>();
-        private volatile boolean hasWrittenQueued;
-        private volatile boolean isDelayed;
-
-        boolean hasTurn() {
-            return turn.get() != null;
-        }
-
-        /** Returns whether a batch waits, or has the turn. */
-        boolean isDelayed() {
-            return isDelayed;
-        }
-
-        /** Returns a batch that takes the turn when it is subscribed to. The caller is about to make it wait. */
-        <T> Mono<T> takingTurn(Caller caller, Mono<T> batch) {
-            isDelayed = true;
-            return Mono.defer(() -> {
-                Turn taken = new Turn(caller, closeGate(caller), Disposables.swap());
-                hasWrittenQueued = false;
-                turn.set(taken);
-                taken.limit.update(loop.schedule(this::pause, MAX_TURN_MILLIS));
-                return batch;
-            });
-        }
-
-        /** Requests elements, which may run the publisher. */
-        void request(Subscription publisher, long count) {
-            Turn current = turn.get();
-            if (current == null) {
-                publisher.request(count);
-            } else {
-                runApart(current.caller, () -> {
-                    publisher.request(count);
-                    return count;
-                });
-            }
-        }
-
-        /** Announces a batch of elements that the publisher has emitted by itself. Only the first one has the turn. */
-        void onQueuedBatch() {
-            if (hasWrittenQueued) {
-                pause();
-            }
-            hasWrittenQueued = true;
-        }
-
-        /** Gives up the turn. */
-        void pause() {
-            Turn ended = turn.getAndSet(null);
-            isDelayed = false;
-            if (ended != null) {
-                ended.limit.dispose();
-                ended.gate.open();
             }
         }
     }

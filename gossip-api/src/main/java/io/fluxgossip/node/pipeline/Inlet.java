@@ -25,33 +25,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
  * The entry point for the application's calls to one topic. It accepts them from any thread, until the topic or the
- * node is closed. On its way to the loop a call may wait in three queues, in this order:
- *
- * <ol>
- *   <li>A conditional write waits at the {@link ReadyGate} until the topic is ready.
- *   <li>{@link CallOrder} delays a call until a strict node has checked the topic, and a call that has to follow an
- *       earlier one of its thread.
- *   <li>All calls wait while the topic is being read from its journal.
- * </ol>
+ * node is closed. A call may wait at the {@link ReadyGate}, in the {@link CallOrder}, until the topic has been read
+ * from its journal, and among the {@link ParkedCalls}, in this order; docs/internals/architecture.md says why.
  *
  * <p>Each way to close a topic or node, except {@code dispose}, waits for all of them through {@link
  * #whenCallsSubmitted}.
  */
 public final class Inlet {
+
+    private static final String PUT = "gossip.put";
+    private static final String REMOVE = "gossip.remove";
 
     /** Number of times that an update is repeated after a conflict, before it fails with the last one. */
     private static final int MAX_RETRIES = 10_000;
@@ -79,16 +80,15 @@ public final class Inlet {
     private final WaitingCalls.Account callsAwaitingLoop;
     private final WaitingCalls.Account callsAwaitingOpening;
     private final ReadyGate readiness;
-    private final PendingChecks checks;
-
-    /** Null unless this topic may be held back. */
-    private final PendingChecks.@Nullable Check firstCheck;
-
+    private final ParkedCalls.OfTopic parking;
     private final CallOrder order;
     private final CallSequence sequence = new CallSequence();
 
     /** Delays calls until the topic has been read from its journal. */
     private final OrderedGate opening;
+
+    /** A signal for each {@link BatchWriter} that had to wait, until it has caught up with its publisher. */
+    private final Set<OneTimeSignal> catchUps = ConcurrentHashMap.newKeySet();
 
     private volatile State state = State.OPEN;
 
@@ -115,7 +115,7 @@ public final class Inlet {
     public record Attempt(boolean isRemoval, int bytes, Supplier<@Nullable PendingWrite> write) {
 
         public static Attempt of(PendingWrite write) {
-            return new Attempt(write.value() == null, bytesOf(write), () -> write);
+            return new Attempt(write.value() == null, write.payloadBytes(), () -> write);
         }
     }
 
@@ -124,10 +124,9 @@ public final class Inlet {
             GossipCore core,
             Telemetry telemetry,
             CallOrder order,
-            PendingChecks checks,
+            ParkedCalls.OfTopic parking,
             String topic,
             ReadyGate readiness,
-            boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         this.loop = loop;
         this.core = core;
@@ -139,19 +138,9 @@ public final class Inlet {
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
         this.callsAwaitingOpening = loop.delayedCalls().newAccount(subject);
         this.readiness = readiness;
-        this.checks = checks;
-        this.firstCheck = mayBeHeldBack ? checks.newCheck() : null;
+        this.parking = parking;
         this.order = order;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
-    }
-
-    private static int bytesOf(PendingWrite write) {
-        Bytes value = write.value();
-        return write.key().size() + (value == null ? 0 : value.size());
-    }
-
-    private static String operation(boolean isRemoval) {
-        return isRemoval ? "gossip.remove" : "gossip.put";
     }
 
     /** Applies one write, or a delete if it has no value, and emits its version. */
@@ -161,9 +150,9 @@ public final class Inlet {
 
     /** Applies a write to which another thread may have subscribed, in the order of the writes of that caller. */
     public Mono<Version> write(Thread caller, PendingWrite pending) {
-        int permits = WaitingCalls.permitsFor(bytesOf(pending));
-        Mono<Version> write = applyAndAwaitJournal(caller, () -> apply(pending), permits);
-        return observe(operation(pending.value() == null), inTurn(caller, pending.key(), permits, write));
+        int permits = WaitingCalls.permitsFor(pending.payloadBytes());
+        Mono<Version> write = awaitJournal(submit(caller, () -> apply(pending), permits), permits);
+        return observe(pending.value() == null ? REMOVE : PUT, inTurn(caller, pending.key(), permits, write));
     }
 
     /**
@@ -211,7 +200,7 @@ public final class Inlet {
             Store store,
             Function<@Nullable Entry, @Nullable Attempt> change,
             Runnable onApplied) {
-        boolean mayMissWrites = callsAwaitingLoop.hasWaitingCalls();
+        boolean mayMissWrites = parking.mayPark() || callsAwaitingLoop.hasWaitingCalls();
         Entry read = store.get(key);
         Mono<Version> withoutWrite = Mono.empty();
         try {
@@ -242,74 +231,64 @@ public final class Inlet {
             onApplied.run();
             return version;
         };
+        int permits = WaitingCalls.permitsFor(attempt.bytes);
         return observe(
-                operation(attempt.isRemoval),
-                applyAndAwaitJournal(caller, input, WaitingCalls.permitsFor(attempt.bytes))
-                        .flatMap(Mono::justOrEmpty));
+                attempt.isRemoval ? REMOVE : PUT,
+                awaitJournal(submit(caller, input, permits), permits).flatMap(Mono::justOrEmpty));
     }
 
     /** Writes the elements of a publisher. Fails at the first write that is refused; earlier ones stay. */
     public <T> Mono<Void> writeAll(Publisher<? extends T> elements, Function<T, PendingWrite> encoder, Limits limits) {
-        return inBatches(
-                elements,
-                encoder,
-                limits,
-                (caller, batch) -> applyAndAwaitJournal(caller, () -> applyAllOrFail(batch), 0));
+        Batches<PendingWrite, Integer> batches = new Batches<>(
+                limits, PendingWrite::payloadBytes, this::applyAllOrFail, count -> true, all -> awaitJournal(all, 0));
+        return callAll(elements, encoder, batches);
     }
 
     /**
-     * Passes the elements of a publisher to the loop in batches.
+     * The way in which a topic writes batches of encoded elements.
      *
-     * @param input runs within the loop for each batch
-     * @param outcome waits for the end of a batch, given the result of its input
+     * @param write runs within the loop for each batch
+     * @param isWhole tests by the result of {@code write} whether all elements are written
+     * @param outcome waits for the end of a batch, given the result of {@code write}
      */
-    public <T, W, R> Mono<Void> callAll(
-            Publisher<? extends T> elements,
-            Function<T, W> encoder,
+    public record Batches<W, R>(
             Limits limits,
-            Function<List<W>, R> input,
-            Function<Mono<R>, Mono<?>> outcome) {
-        return inBatches(
-                elements,
-                encoder,
-                limits,
-                (caller, batch) -> outcome.apply(submit(caller, () -> input.apply(batch), 0)));
-    }
+            ToLongFunction<W> bytes,
+            Function<List<W>, R> write,
+            Predicate<R> isWhole,
+            Function<Mono<R>, Mono<?>> outcome) {}
 
-    /** Batches need no permits of {@link WaitingCalls}, since a {@link BatchWriter} has one in progress at most. */
-    private <T, W> Mono<Void> inBatches(
-            Publisher<? extends T> elements,
-            Function<T, W> encoder,
-            Limits limits,
-            BiFunction<Thread, List<W>, Mono<?>> call) {
-        return Mono.defer(() -> {
-            CallOrder.Series series = order.new Series();
-            Function<List<W>, Mono<?>> writer = batch -> {
-                Thread caller = Thread.currentThread();
-                return batchInTurn(series, caller, call.apply(caller, batch));
-            };
-            return CallOrder.afterSubscription(
-                    BatchWriter.write(elements, encoder, writer, series, limits),
-                    () -> loop.advanceVirtualTimeUntil(() -> !series.isDelayed(), MAX_VIRTUAL_WAIT));
+    /** Passes the elements of a publisher to the loop in batches. */
+    public <T, W, R> Mono<Void> callAll(
+            Publisher<? extends T> elements, Function<T, W> encoder, Batches<W, R> batches) {
+        return Mono.create(sink -> {
+            var writer = new BatchWriter<>(encoder, batches, this, parking, sink);
+            elements.subscribe(writer);
+            loop.advanceVirtualTimeUntil(writer::hasCaughtUp, MAX_VIRTUAL_WAIT);
         });
     }
 
-    private <T> Mono<T> batchInTurn(CallOrder.Series series, Thread caller, Mono<T> call) {
-        if (series.hasTurn()) {
-            return call;
+    /** Returns a signal for which closing waits, if a batch of this thread may have to wait; null otherwise. */
+    @Nullable
+    OneTimeSignal beginCatchUpIfDelayed() {
+        if (isClosed() || !mayDelay(Thread.currentThread())) {
+            return null;
         }
-        if (isClosed()) {
-            return closedError();
-        }
-        OneTimeSignal check = awaitCheck();
-        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, null);
-        return order.delays(author, check)
-                ? order.inTurn(author, check, callsAwaitingLoop, 0, series.takingTurn(author, call))
-                : call;
+        OneTimeSignal caughtUp = new OneTimeSignal();
+        catchUps.add(caughtUp);
+        caughtUp.asMono().subscribe(null, null, () -> catchUps.remove(caughtUp));
+        return caughtUp;
     }
 
-    private <T> Mono<T> applyAndAwaitJournal(Thread caller, Callable<T> input, int permits) {
-        Mono<T> applied = submit(caller, input, permits);
+    /** Submits a batch. It needs no permits of {@link WaitingCalls}, since its {@link BatchWriter} has a bound. */
+    <T> Mono<T> callBatch(Callable<T> input, boolean isCatchingUp) {
+        return Mono.defer(() -> {
+            Thread caller = Thread.currentThread();
+            return isClosed() && !isCatchingUp ? closedError() : inOrder(caller, null, 0, submit(caller, input, 0));
+        });
+    }
+
+    private <T> Mono<T> awaitJournal(Mono<T> applied, int permits) {
         Supplier<Mono<Void>> journal = journalBarrier;
         return journal == null
                 ? applied
@@ -321,7 +300,7 @@ public final class Inlet {
      * Runs a call within the loop, once the topic has been read from its journal. The call fails if the topic is
      * closed or the node accepts no more writes.
      *
-     * @param permits see {@link Loop#callUpdate}
+     * @param permits see {@link Loop#callOrPark}
      */
     public <T> Mono<T> call(Callable<T> input, int permits) {
         return Mono.defer(() -> {
@@ -335,19 +314,27 @@ public final class Inlet {
         if (isClosed()) {
             return closedError();
         }
-        OneTimeSignal check = awaitCheck();
-        if (check == null && order.isIdle()) {
-            return call;
+        Mono<T> inOrder = inOrder(caller, key, permits, call);
+        if (!loop.isVirtualTimePaused() || !mayDelay(caller)) {
+            return inOrder;
         }
-        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
-        Mono<T> inTurn = order.inTurn(author, check, callsAwaitingLoop, permits, call);
-        if (!loop.isVirtualTimePaused() || !order.delays(author, check)) {
-            return inTurn;
-        }
-        AtomicBoolean isWaiting = new AtomicBoolean(true);
+        AtomicBoolean hasEnded = new AtomicBoolean();
         return CallOrder.afterSubscription(
-                inTurn.doFinally(end -> isWaiting.set(false)),
-                () -> loop.advanceVirtualTimeUntil(() -> !isWaiting.get(), MAX_VIRTUAL_WAIT));
+                inOrder.doFinally(end -> hasEnded.set(true)),
+                () -> loop.advanceVirtualTimeUntil(hasEnded::get, MAX_VIRTUAL_WAIT));
+    }
+
+    private <T> Mono<T> inOrder(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
+        if (parking.isUnchecked()) {
+            readiness.queryMembersUnlessOpen();
+        }
+        return order.isIdle()
+                ? call
+                : order.inTurn(CallOrder.Caller.of(caller, topic, key), callsAwaitingLoop, permits, call);
+    }
+
+    private boolean mayDelay(Thread caller) {
+        return parking.mayPark() || order.delays(CallOrder.Caller.of(caller, topic, null));
     }
 
     private <T> Mono<T> closedError() {
@@ -355,20 +342,12 @@ public final class Inlet {
                 loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
     }
 
-    /** Starts the wait of a call for the first check, and returns its end; null if the call need not wait. */
-    private @Nullable OneTimeSignal awaitCheck() {
-        if (firstCheck == null || !firstCheck.delaysWrites()) {
-            return null;
-        }
-        readiness.queryMembersUnlessOpen();
-        return firstCheck.await();
-    }
-
     private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
-        Mono<T> call = loop.callUpdate(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits);
+        Mono<T> call =
+                loop.callOrPark(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits, parking, caller);
         return opening.isIdle()
                 ? call
-                : opening.inTurn(caller, call, turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock));
+                : opening.inTurn(this, call, turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock));
     }
 
     private <T> T callIfWritable(Callable<T> input) throws Exception {
@@ -443,16 +422,20 @@ public final class Inlet {
      * #MAX_WAIT_AT_END}. Conditional writes to a topic that is not ready are not awaited.
      */
     public Mono<Void> whenCallsSubmitted() {
-        return Mono.defer(() -> {
-            if (!readiness.isStartingWrites() && order.isIdle() && !opening.hasCalls()) {
-                return Mono.empty();
-            }
-            return readiness
-                    .whenWritesStarted()
-                    .then(order.whenPassed(topic))
-                    .then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()))
-                    .take(MAX_WAIT_AT_END, loop.timers());
-        });
+        return readiness
+                .whenWritesStarted()
+                .then(whenQueuesPassed())
+                .and(Flux.fromIterable(catchUps).concatMap(OneTimeSignal::asMono))
+                .or(Mono.delay(MAX_WAIT_AT_END, loop.timers()).then());
+    }
+
+    private Mono<Void> whenQueuesPassed() {
+        return order.whenPassed(topic).then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()));
+    }
+
+    /** Completes within the loop after the calls to this topic that wait for its check, or for another topic's. */
+    public Mono<Void> whenParkedCallsApplied() {
+        return whenQueuesPassed().take(ParkedCalls.MAX_WAIT, loop.timers()).then(parking.whenCallsResumed());
     }
 
     /**
@@ -461,11 +444,11 @@ public final class Inlet {
      * check goes on.
      */
     public Mono<Void> stopAcceptingCalls() {
-        endFirstCheck();
+        parking.endCheck();
         return readiness
                 .whenWritesStarted()
                 .then(Mono.fromRunnable(this::beginClosing))
-                .then(order.whenPassed(topic).or(checks.whenAwaitedChecksEnd()))
+                .then(Mono.defer(() -> parking.mayPark() ? whenParkedCallsApplied() : Mono.empty()))
                 .then(whenCallsSubmitted())
                 .doOnTerminate(() -> loop.run(this::onClosed));
     }
@@ -478,22 +461,16 @@ public final class Inlet {
 
     /** Called within the loop when the core has opened the topic. */
     public void onOpened() {
-
         sequence.begin();
     }
 
     public void onClosed() {
         state = State.CLOSED;
-        endFirstCheck();
+        parking.endCheck();
     }
 
     public boolean isClosed() {
         return state != State.OPEN;
-    }
-
-    /** Returns whether the topic was opened on a strict node that had never been ready, or was still starting. */
-    public boolean mayBeHeldBack() {
-        return firstCheck != null;
     }
 
     /**
@@ -502,13 +479,7 @@ public final class Inlet {
     public void onChecked(@Nullable String reasonToHoldBack) {
         assert loop.isWithin();
         heldBackReason = reasonToHoldBack;
-        endFirstCheck();
-    }
-
-    private void endFirstCheck() {
-        if (firstCheck != null) {
-            firstCheck.end();
-        }
+        parking.endCheck();
     }
 
     /** Returns null unless the topic is held back. */

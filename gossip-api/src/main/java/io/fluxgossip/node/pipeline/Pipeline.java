@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.TopicList;
+import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.transport.Transport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ public final class Pipeline implements Effect.Handler {
     private final Transport.Traffic traffic;
     private final Telemetry telemetry;
     private final CallOrder callOrder;
-    private final PendingChecks pendingChecks;
+    private final ParkedCalls parkedCalls;
 
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
@@ -78,6 +79,7 @@ public final class Pipeline implements Effect.Handler {
             Connections connections,
             Transport.Traffic traffic,
             Telemetry telemetry,
+            HeapBudget heapBudget,
             BiFunction<NodeId, String, TopicList> topicLists) {
         this.topicLists = topicLists;
         this.loop = loop;
@@ -86,7 +88,7 @@ public final class Pipeline implements Effect.Handler {
         this.traffic = traffic;
         this.telemetry = telemetry;
         this.callOrder = new CallOrder(loop);
-        this.pendingChecks = new PendingChecks(loop);
+        this.parkedCalls = new ParkedCalls(loop, heapBudget);
     }
 
     /** Performs the effects of all inputs from here on, and passes the reports among them to the listener. */
@@ -106,13 +108,13 @@ public final class Pipeline implements Effect.Handler {
      */
     public Inlet createInlet(
             String topic, ReadyGate readiness, boolean mayBeHeldBack, @Nullable Supplier<Mono<Void>> journalBarrier) {
-        return new Inlet(
-                loop, core, telemetry, callOrder, pendingChecks, topic, readiness, mayBeHeldBack, journalBarrier);
+        ParkedCalls.OfTopic parking = parkedCalls.new OfTopic(mayBeHeldBack);
+        return new Inlet(loop, core, telemetry, callOrder, parking, topic, readiness, journalBarrier);
     }
 
     /** Lets the writes of a strict node go on without the checks of their topics, because the node is ending. */
     public void stopWaitingForChecks() {
-        pendingChecks.stopWaiting();
+        parkedCalls.stopWaiting();
     }
 
     // In: frames of peers, on the thread of their connection

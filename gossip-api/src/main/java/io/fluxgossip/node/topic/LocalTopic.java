@@ -103,10 +103,10 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
      * @param content the entries from the journal, which fill the replica before the topic is opened; null if the
      *     storage has none
      * @param gate delays conditional writes until the topic is ready
-     *
      * @param leave waits until the other members hold the entries, and then closes the topic
      */
-    public record Lifecycle(@Nullable JournalContent content, ReadyGate gate, Mono<Void> leave) {}
+    public record Lifecycle(
+            @Nullable JournalContent content, ReadyGate gate, boolean mayBeHeldBack, Mono<Void> leave) {}
 
     /** The parts that the node creates for each topic that is about to be opened. */
     public record Parts<K, V>(
@@ -162,6 +162,11 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     public ReadyGate readyGate() {
         return lifecycle.gate();
+    }
+
+    /** Returns whether the topic was opened on a strict node that had never been ready, or was still starting. */
+    public boolean mayBeHeldBack() {
+        return lifecycle.mayBeHeldBack();
     }
 
     public Inlet inlet() {

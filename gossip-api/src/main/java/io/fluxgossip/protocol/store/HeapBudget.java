@@ -102,7 +102,7 @@ public final class HeapBudget {
         return maxBytes;
     }
 
-    long usedBytes() {
+    public long usedBytes() {
         return usedBytes.get();
     }
 
