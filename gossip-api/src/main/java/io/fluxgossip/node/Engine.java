@@ -1,6 +1,7 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.access.RandomPortListener;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
@@ -57,7 +58,7 @@ import reactor.util.Loggers;
  * <p>{@link LocalNode} drives its lifecycle: {@link #start} once the transport listens; for a graceful leave
  * {@link #handOver} and {@link #announceLeave}; and finally {@link #close} and {@link #closeJournal}.
  */
-public final class Engine implements Transport.Host {
+public final class Engine implements Transport.Host, RandomPortListener {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -263,6 +264,11 @@ public final class Engine implements Transport.Host {
                 ? MemberState.of(id(), address, settings.marked(settings.tags()))
                 : MemberState.joining(id(), address, settings.marked(settings.tags()));
         return state.announcing(Capabilities.OWN.bits());
+    }
+
+    @Override
+    public void onRandomPort() {
+        joining.onRandomPort();
     }
 
     public Loop loop() {

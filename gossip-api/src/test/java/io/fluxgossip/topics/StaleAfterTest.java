@@ -15,6 +15,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Put;
 import io.fluxgossip.ReadableTopic;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Detection;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
@@ -563,5 +565,39 @@ class StaleAfterTest {
         }
         burst(3_000);
         return cluster.runUntil(() -> topics.get(4).size() == 3_000).toMillis() / 1e3;
+    }
+
+    // A node that is alone
+
+    @ParameterizedTest
+    @CsvSource({"n1:1, 10, true", "n1:1, 5, true", "n1:1, 0, true", "'late:1,n1:1', 10, true", "late:1, 10, false"})
+    void nodeWhoseOtherSeedsRefuseConnectionsIsStale(String seeds, int joinSeconds, boolean isStale) {
+        start(2);
+        cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone);
+        GossipNode late = cluster.add(
+                "late", node -> node.seeds(Seeds.fixed(seeds.split(",", -1))).joinWithin(ofSeconds(joinSeconds)));
+        List<Boolean> stale = watch(late.topic(SPEC), Ack.holders());
+
+        cluster.advance(ofMinutes(5));
+
+        assertThat(stale).containsExactly(isStale);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, true", "90, false"})
+    void lastInstanceIsStaleOnlyIfAnotherHasCrashedWithinTheHour(int minutesSinceCrash, boolean isStale) {
+        start(3);
+        cluster.crash("n3");
+        cluster.advance(ofMinutes(minutesSinceCrash));
+        List<List<Boolean>> ofPresentMembers = Stream.of(Ack.holders(), Ack.all(), Ack.majority())
+                .map(who -> watch(topics.get(0), who))
+                .toList();
+        List<Boolean> ofTwo = watch(topics.get(0), Ack.of(2));
+
+        cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+        cluster.advance(ofMinutes(5));
+
+        assertThat(ofPresentMembers).allSatisfy(stale -> assertThat(stale).endsWith(isStale));
+        assertThat(ofTwo).endsWith(true);
     }
 }

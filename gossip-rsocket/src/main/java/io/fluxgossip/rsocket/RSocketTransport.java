@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket;
 
+import io.fluxgossip.access.RandomPortListener;
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.rsocket.encryption.Encryption;
 import io.fluxgossip.rsocket.encryption.PlainSockets;
@@ -48,6 +49,9 @@ final class RSocketTransport implements Transport {
     }
 
     private Mono<Listener> listen(Host host, Encryption encryption) {
+        if (spec.bind().port() == 0 && host instanceof RandomPortListener node) {
+            node.onRandomPort();
+        }
         RSocketListener listener = new RSocketListener(spec, host, encryption);
         return TcpServer.create()
                 .runOn(listener.eventLoop())

@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,8 +122,8 @@ class LogLevelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"typo:1, 1", "'late:1,typo:1', 0"})
-    void nodeThatBeginsAClusterWarnsOfItsSeedsUnlessItIsOneOfThem(String seeds, int warnings) {
+    @CsvSource({"typo:1, 1", "'late:1,typo:1', 1", "late:1, 0"})
+    void nodeThatBeginsAClusterWarnsOfItsOtherSeeds(String seeds, int warnings) {
         start(1);
         cluster.add("typo");
         cluster.advance(ofSeconds(1));
@@ -181,6 +182,22 @@ class LogLevelsTest {
                 .startNow(ofSeconds(60))) {
             assertThat(log.countAtAnyLevel("is listening on 127.0.0.1:", ", and advertises " + node.address()))
                     .isOne();
+        }
+    }
+
+    @Test
+    void onlyANodeThatBeginsAloneDespiteSeedsWarnsOfItsRandomPort() {
+        RSocketGossip shop = RSocketGossip.cluster("shop");
+        try (GossipNode seed = shop.startNow(ofSeconds(60));
+                GossipNode joiner =
+                        shop.name("joiner").seeds(Seeds.fixed(seed.address())).startNow(ofSeconds(60));
+                GossipNode lost = shop.name("lost")
+                        .seeds(Seeds.fixed("127.0.0.1:1"))
+                        .node(node -> node.joinWithin(ofMillis(50)))
+                        .startNow(ofSeconds(60))) {
+            Mono.when(joiner.topic(FLAGS).ready(), lost.topic(FLAGS).ready()).block(ofSeconds(60));
+
+            assertThat(log.warnings()).singleElement().asString().contains("lost has reached none", "set bind");
         }
     }
 }

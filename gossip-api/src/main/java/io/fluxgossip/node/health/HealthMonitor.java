@@ -96,7 +96,15 @@ public final class HealthMonitor {
     /** Returns whether this node is alone, and cannot tell that there are no others. */
     public boolean mayBeCutOff() {
         assert loop.isWithin();
-        return isIsolated || (joining.hasBegunWithoutAnswers() && !members.hasHadMembers());
+        return isIsolated || isAloneAfterFailure() || joining.isAloneDespiteSeeds();
+    }
+
+    private boolean isAloneAfterFailure() {
+        Members.Census census = members.census();
+        return census.present() == 0
+                && members.hasHadMembers()
+                && census.failed() > 0
+                && !members.failedWithin(RECENT_FAILURE).isEmpty();
     }
 
     /** Emits the current health, and then its changes. */
@@ -191,8 +199,8 @@ public final class HealthMonitor {
 
         if (!isAlone) {
             isIsolated = false;
-        } else if (!isIsolated && members.hasHadMembers() && census.failed() > 0) {
-            isIsolated = !members.failedWithin(RECENT_FAILURE).isEmpty();
+        } else if (!isIsolated) {
+            isIsolated = isAloneAfterFailure();
         }
         if (isLeaving) {
             publish(State.LEAVING, LEAVING_REASONS, nowMillis);

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.join;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.SeedSearch.Evidence;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Decides when a starting node belongs to a cluster, and lets callers wait until it knows the members. Readiness,
@@ -27,6 +30,8 @@ import reactor.core.publisher.Mono;
  */
 public final class Joining {
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     /** Time to wait if all other seeds are searching for a cluster as well, in case one of them finds it. */
     private static final long ALL_SEEDS_JOINING_MILLIS = 1_000;
 
@@ -41,9 +46,10 @@ public final class Joining {
     private final OneTimeSignal joinedSignal = new OneTimeSignal();
     private final OneTimeSignal allKnownSignal = new OneTimeSignal();
 
+    private volatile boolean hasRandomPort;
     private volatile boolean joined;
     private boolean hasFoundCluster;
-    private boolean hasBegunWithoutAnswers;
+    private volatile boolean isWaitingForFailedSeeds;
     private volatile List<String> unreachedSeeds = List.of();
 
     /** Whether this node has, at least once, known as many members as its peers, or has been the first node. */
@@ -92,9 +98,18 @@ public final class Joining {
         return hasFoundCluster;
     }
 
-    /** Returns whether this node has begun a cluster only because its seeds have not answered for a long time. */
-    public boolean hasBegunWithoutAnswers() {
-        return hasBegunWithoutAnswers;
+    /** Returns whether this node has never met a member, although it has seeds and is not itself the only one. */
+    public boolean isAloneDespiteSeeds() {
+        assert loop.isWithin();
+        return settings.hasSeeds() && !members.hasHadMembers() && !search.isOwnOnlySeed();
+    }
+
+    /**
+     * Returns whether the last attempt at each other seed has failed, and this node is not about to begin a cluster.
+     * Safe from any thread.
+     */
+    public boolean isWaitingForFailedSeeds() {
+        return !joined && isWaitingForFailedSeeds;
     }
 
     /** Returns whether this node has joined, and has known all members at least once. Safe from any thread. */
@@ -144,6 +159,7 @@ public final class Joining {
             currentReasons = describe(evidence);
             unreachedSeeds = search.unreachedSeeds();
             long requiredMillis = requiredWaitMillis(evidence);
+            isWaitingForFailedSeeds = search.haveAllOthersFailed() && requiredMillis > ALL_SEEDS_JOINING_MILLIS;
             if (requiredMillis != waitMillis) {
                 waitMillis = requiredMillis;
                 // The limit for unanswered seeds includes all time alone; the others begin when their rule applies.
@@ -185,8 +201,7 @@ public final class Joining {
         if (settings.joinRules().expectedMembers() > 0) {
             return members.presentCount() + 1 >= settings.joinRules().expectedMembers() ? 0 : NEVER;
         }
-        boolean isOnlySeed = evidence.seedCount() > 0 && otherSeeds == 0;
-        if (!settings.hasSeeds() || isOnlySeed) {
+        if (!settings.hasSeeds() || search.isOwnOnlySeed()) {
             return 0;
         }
         boolean areAllOthersJoining = otherSeeds > 0 && evidence.joiningCount() == otherSeeds;
@@ -204,14 +219,17 @@ public final class Joining {
         if (!joined) {
             joined = true;
             hasFoundCluster = !isFirst;
-            hasBegunWithoutAnswers = isFirst
-                    && waitMillis > 0
-                    && waitMillis == settings.joinRules().unansweredMillis();
             members.onLocalNodeJoined();
             String begun = members.presentCount() == 0
                     ? "is the first of its cluster"
                     : "begins a cluster with other new nodes";
             ProgressLog.info("{} {}", loop.id(), isFirst ? begun : "has joined a cluster");
+            if (hasRandomPort && isAloneDespiteSeeds()) {
+                LOG.warn(
+                        "{} has reached none of its seeds, and begins a cluster on a random port, where no other node"
+                                + " looks for it. If it is meant to be a seed, set bind (fluxgossip.bind)",
+                        loop.id().name());
+            }
         }
         loop.perform(core.joined(loop.now(), isFirst));
         joinedSignal.complete();
@@ -253,6 +271,11 @@ public final class Joining {
     /** Completes when this node belongs to a cluster. Safe from any thread. */
     public Mono<Void> whenJoined() {
         return Mono.defer(() -> joined ? Mono.empty() : joinedSignal.asMono().publishOn(loop.delivery()));
+    }
+
+    /** Records that the system has chosen the port of this node. Safe from any thread. */
+    public void onRandomPort() {
+        hasRandomPort = true;
     }
 
     /** Completes when this node has joined, and knows all members that its peers know. Safe from any thread. */

@@ -191,15 +191,14 @@ public final class SeedSearch {
         seed.failure = failure;
         revision++;
         if (failure != null && isWorthDialling(seed.address)) {
-            dialer().logFailure(seed.address, failure, loop.now(), /* isNeeded= */ isSearching());
+            dialer().logFailure(seed.address, failure, loop.now(), /* isNeeded= */ isSearching() && !isSelf(seed));
         }
         scheduleRetry(seed);
     }
 
-    /** A node that is none of its own seeds was meant to join others, even if it has given up and begun a cluster. */
+    /** A node with other seeds was meant to meet members, even if it has given up and begun a cluster. */
     private boolean isSearching() {
-        return !members.hasLocalNodeJoined()
-                || (!members.hasHadMembers() && seeds.values().stream().noneMatch(this::isSelf));
+        return !members.hasLocalNodeJoined() || !members.hasHadMembers();
     }
 
     private void scheduleRetry(Seed seed) {
@@ -338,6 +337,16 @@ public final class SeedSearch {
     private boolean isSelf(Seed seed) {
         return seed.address.equals(dialer().ownAddress())
                 || (seed.failure instanceof ConnectionRefusedException refused && refused.reason() == Reason.SELF);
+    }
+
+    boolean isOwnOnlySeed() {
+        return !seeds.isEmpty() && seeds.values().stream().allMatch(this::isSelf);
+    }
+
+    /** Returns whether the lookup has ended, and the last attempt at each seed other than this node has failed. */
+    boolean haveAllOthersFailed() {
+        return (hasAddressList || lookupFailure != null)
+                && seeds.values().stream().allMatch(seed -> seed.failure != null || isSelf(seed));
     }
 
     /** Returns texts for the health of the node: why the lookup failed, or why up to three seeds failed. */

@@ -281,13 +281,18 @@ public final class StalenessFeed {
     private void beginIfDue(Checks checks, long now, long lateMillis) {
         if (checks.running == null && checks.begunMillis < tickMillis) {
             checks.begunMillis = now;
-            checks.running = quorums.awaitFreshness(checks.ack, now, lateMillis)
+            checks.running = quorums.awaitFreshness(withoutFailedMembers(checks.ack), now, lateMillis)
                     .subscribeOn(loop.delivery())
                     .subscribe(
                             null,
                             failure -> onFailure(checks, failure),
                             () -> loop.submit(() -> onSuccess(checks, now)));
         }
+    }
+
+    /** A node that is alone would count failed members for many hours. {@link #onSuccess} decides that case instead. */
+    private static Ack withoutFailedMembers(Ack ack) {
+        return Access.parts(ack, AckParts.class).quorum().isMetByClusterOfOne() ? ack.orAlone() : ack;
     }
 
     /** A node that is cut off forgets the failed members after a while, or has never met them. They still count. */

@@ -59,4 +59,9 @@ public record Quorum(IntUnaryOperator needed, boolean countsSelf, boolean holder
     public boolean countsWith(Receipt answer) {
         return !holdersOnly || answer != Receipt.NOT_OPEN;
     }
+
+    /** Returns whether a cluster of one node meets this quorum. */
+    public boolean isMetByClusterOfOne() {
+        return neededOf(0) == 0;
+    }
 }
