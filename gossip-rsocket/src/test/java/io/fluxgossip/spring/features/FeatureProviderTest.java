@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Flux;
@@ -170,5 +172,31 @@ class FeatureProviderTest {
             DiscoveryTest.await(
                     "its flag", () -> client.getStringValue("owner", "").equals("first"));
         });
+    }
+
+    @Test
+    void providerReportsQuickChangesOfStalenessInTheirOrder() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, Object> flags = cluster.node("n1").topic(GossipFeatureProvider.topic("features"));
+            cluster.runUntil(flags.ready().toFuture()::isDone);
+            List<Client> clients = IntStream.range(0, 20)
+                    .mapToObj(i -> OpenFeatureAPI.getInstance().getClient("quick" + i))
+                    .toList();
+            AtomicInteger events = new AtomicInteger();
+            for (Client client : clients) {
+                client.onProviderStale(event -> events.incrementAndGet());
+                OpenFeatureAPI.getInstance()
+                        .setProvider(
+                                client.getMetadata().getDomain(),
+                                new GossipFeatureProvider(flags)
+                                        .withStaleness(Flux.just(true, false).repeat(9)));
+            }
+
+            DiscoveryTest.await("all events", () -> events.get() == 200);
+
+            DiscoveryTest.await(
+                    "ready",
+                    () -> clients.stream().allMatch(client -> client.getProviderState() == ProviderState.READY));
+        }
     }
 }
