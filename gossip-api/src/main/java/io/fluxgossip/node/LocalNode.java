@@ -187,6 +187,11 @@ final class LocalNode implements GossipNode, SharedTopics {
     }
 
     @Override
+    public boolean isWaitingForFailedSeeds() {
+        return engine.joining().isWaitingForFailedSeeds();
+    }
+
+    @Override
     public boolean isTimeStanding() {
         return engine.loop().isVirtualTimePaused();
     }

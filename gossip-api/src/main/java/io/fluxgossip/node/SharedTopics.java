@@ -2,6 +2,8 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.node.join.Handovers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,9 @@ import reactor.core.publisher.Mono;
  * The access of the library's other modules and of a simulated cluster to the insides of a node. Not for applications.
  */
 public interface SharedTopics {
+
+    /** The time limit of the handover in {@code leave()}. */
+    Duration MAX_HANDOVER = Duration.ofMillis(Handovers.TOTAL_MILLIS);
 
     List<TopicSpec<?, ?>> openSpecs();
 
@@ -52,6 +57,9 @@ public interface SharedTopics {
      * be checked.
      */
     Mono<Void> whenReady(Set<String> topics);
+
+    /** Returns whether an attempt at each other seed has failed, and the node is not about to begin a cluster. */
+    boolean isWaitingForFailedSeeds();
 
     /** Returns whether a strict node is kept from serving. A change of that comes with a change of the health. */
     boolean isHeldBack();

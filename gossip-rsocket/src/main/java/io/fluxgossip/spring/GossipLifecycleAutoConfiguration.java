@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 final class GossipLifecycleAutoConfiguration {
 
     @Bean
-    @ConditionalOnProperty(name = "fluxgossip.wait-until-ready", matchIfMissing = true)
+    @ConditionalOnProperty(name = ReadinessWait.PROPERTY, matchIfMissing = true)
     static ReadinessWait gossipReadinessWait(ConfigurableApplicationContext context) {
         return new ReadinessWait(context, ReadinessWait.PATIENCE);
     }

@@ -4,6 +4,8 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.node.SharedTopics;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Lets a node leave before the context closes it, which is when all beans that use it have ended: they can write until
@@ -26,8 +28,13 @@ final class Leaving implements DestructionAwareBeanPostProcessor {
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
         if (requiresDestruction(bean) && isClosedByContext(name) && !((SharedTopics) bean).isTimeStanding()) {
+            Mono<Void> left = ((GossipNode) bean).leave();
+            if (Schedulers.isInNonBlockingThread()) {
+                // This thread may be the one for the timers of the node, which enforce the limit otherwise.
+                left = left.timeout(SharedTopics.MAX_HANDOVER, Mono.empty(), Schedulers.boundedElastic());
+            }
             // Unlike block(), this is allowed on any thread, as the closing of a context is.
-            ((GossipNode) bean).leave().toFuture().join();
+            left.toFuture().join();
         }
     }
 

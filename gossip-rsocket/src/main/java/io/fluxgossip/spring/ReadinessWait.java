@@ -2,7 +2,9 @@ package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.ReplicatedTopic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.spring.settings.TopicUser;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -11,18 +13,22 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Delays the runners of an application, and so its acceptance of traffic, until its topic beans are ready. The start
- * goes on with a warning if waiting does not help: a topic is held back or lacks room, or no entry has arrived for some
- * time. {@link StartListener} calls it.
+ * Delays the runners of an application, and so its acceptance of traffic, until its topic beans and {@link TopicUser}s
+ * are ready. The start goes on with a warning if waiting does not help: a topic is held back or lacks room, or no entry
+ * has arrived for some time. {@link StartListener} calls it.
  */
 final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
 
@@ -31,7 +37,10 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
     /** Time without a member, or without a fetched entry, after which the start goes on. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    static final String PROPERTY = "fluxgossip.wait-until-ready";
+
     private static final long CHECK_MILLIS = 100;
+    private static final Duration USER_CHECK_PAUSE = Duration.ofMillis(5);
     private static final Duration PROGRESS_LINE_INTERVAL = Duration.ofSeconds(2);
 
     private final ConfigurableApplicationContext context;
@@ -54,16 +63,25 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
      * Blocks the starting thread. Returns false if the application is being closed, so that its runners must not run.
      */
     boolean await() {
-        Set<String> topics = CreatedBeans.of(ReplicatedTopic.class, context.getBeanFactory()).stream()
-                .map(ReplicatedTopic::name)
+        List<TopicUser> users = CreatedBeans.of(TopicUser.class, context.getBeanFactory());
+        Set<String> topics = Stream.concat(
+                        CreatedBeans.of(ReplicatedTopic.class, context.getBeanFactory()).stream()
+                                .map(ReplicatedTopic::name),
+                        users.stream().map(TopicUser::topicName))
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         for (GossipNode node : CreatedBeans.of(GossipNode.class, context.getBeanFactory())) {
             if (node instanceof SharedTopics inside && !inside.isTimeStanding()) {
-                new OfNode(node, inside, topics).await();
+                new OfNode(node, inside, topics).await(users);
             }
         }
         return !isClosing;
+    }
+
+    /** The seeds of a service usually do not run during its build. */
+    private boolean isTestThatNeedsNoCluster() {
+        return context.containsBean(TestContexts.MARK)
+                && !context.getEnvironment().containsProperty(PROPERTY);
     }
 
     /** The wait for the topics of one node. */
@@ -88,10 +106,20 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             this.topics = topics;
         }
 
-        void await() {
-            Disposable readiness = inside.whenReady(topics).onErrorComplete().subscribe(null, null, ready::countDown);
+        void await(List<TopicUser> users) {
+            Disposable readiness = inside.whenReady(topics)
+                    .then(Mono.defer(() -> whenUpToDate(users)))
+                    .onErrorComplete()
+                    .subscribe(null, null, ready::countDown);
             try {
                 while (!ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosing) {
+                    if (isTestThatNeedsNoCluster() && inside.isWaitingForFailedSeeds()) {
+                        LOG.info(
+                                "{}: the test starts without its seeds; {}=true waits for them",
+                                node.id().name(),
+                                PROPERTY);
+                        return;
+                    }
                     inside.fetchOf(topics).onErrorComplete().subscribe(answer -> fetch = answer);
                     Optional<String> reason = check();
                     if (reason.isPresent()) {
@@ -107,6 +135,16 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             } finally {
                 readiness.dispose();
             }
+        }
+
+        private Mono<Void> whenUpToDate(List<TopicUser> users) {
+            List<String> open = inside.openSpecs().stream().map(TopicSpec::name).toList();
+            return Flux.fromIterable(users)
+                    .filter(user -> open.contains(user.topicName()))
+                    .all(TopicUser::isUpToDate)
+                    .filter(areUpToDate -> areUpToDate)
+                    .repeatWhenEmpty(checks -> checks.delayElements(USER_CHECK_PAUSE, Schedulers.boundedElastic()))
+                    .then();
         }
 
         /** Records and logs the progress, and returns why the wait ends; empty if it goes on. */

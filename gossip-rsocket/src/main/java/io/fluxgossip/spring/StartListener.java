@@ -1,7 +1,9 @@
 package io.fluxgossip.spring;
 
+import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplicationRunListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -36,10 +38,24 @@ final class StartListener implements SpringApplicationRunListener, Ordered {
         RuntimeException abandoned = new SpringApplication.AbandonedRunException(context);
         Thread.UncaughtExceptionHandler usual = Thread.currentThread().getUncaughtExceptionHandler();
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
-            if (!abandoned.equals(failure)) {
+            // Launchers call the main method by reflection.
+            if (abandoned.equals(failure instanceof InvocationTargetException ? failure.getCause() : failure)) {
+                hideFromDevtools(thread, failure);
+            } else {
                 usual.uncaughtException(thread, failure);
             }
         });
         return abandoned;
+    }
+
+    /**
+     * Devtools keeps whatever the main method throws in a field of its thread, and has no API for an abandoned start.
+     * It would repeat that start at the next change of a file, while the restarted application is running.
+     */
+    private static void hideFromDevtools(Thread launcher, Throwable failure) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(launcher);
+        if (fields.isWritableProperty("error") && failure.equals(fields.getPropertyValue("error"))) {
+            fields.setPropertyValue("error", null);
+        }
     }
 }

@@ -2,8 +2,10 @@ package io.fluxgossip.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
@@ -11,18 +13,22 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.LogLines;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
+import io.fluxgossip.spring.features.GossipFeatureProvider;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
@@ -35,7 +41,10 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -46,6 +55,7 @@ import org.springframework.core.SpringProperties;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -116,6 +126,10 @@ class StartAndEndTest {
 
     /** Records the states of availability, and the number of keys that a runner sees. */
     private ConfigurableApplicationContext start(String... properties) {
+        return application(properties).run();
+    }
+
+    private SpringApplicationBuilder application(String... properties) {
         return new SpringApplicationBuilder(Prices.class, Application.class)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
@@ -137,7 +151,12 @@ class StartAndEndTest {
                             milestones.add(change.getState());
                         }
                     });
-                })
+                });
+    }
+
+    private ConfigurableApplicationContext startAsTest(String... properties) {
+        return application(properties)
+                .initializers(context -> context.getBeanFactory().registerSingleton(TestContexts.MARK, ""))
                 .run();
     }
 
@@ -160,6 +179,124 @@ class StartAndEndTest {
 
         assertThat(milestones).containsExactly(LivenessState.CORRECT, KEYS, ReadinessState.ACCEPTING_TRAFFIC);
         assertThat(log.warnings()).isEmpty();
+    }
+
+    @Test
+    void runnerSeesFlagsAndServicesWithoutATopicBean() {
+        peer.topic(GossipFeatureProvider.topic("flags")).put("sale", true).block(Applications.LIMIT);
+        peer.topic(TopicSpec.of("services", Codec.utf8(), Codec.utf8()))
+                .put("a", """
+                        {"service":"orders","node":"a","host":"a","port":80,"secure":false,"metadata":{}}""")
+                .block(Applications.LIMIT);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        Seeds late = () -> Mono.fromFuture(started)
+                .then(Mono.delay(Duration.ofMillis(300)))
+                .thenMany(Seeds.fixed(peer.address()).addresses());
+
+        contexts.add(new SpringApplicationBuilder(Applications.Everything.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties("fluxgossip.cluster=shop", "fluxgossip.features=flags", "spring.main.banner-mode=off")
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(GossipCustomizer.class, () -> node -> node.seeds(late));
+                    context.registerBean(
+                            ApplicationRunner.class,
+                            () -> arguments -> milestones.add(
+                                    OpenFeatureAPI.getInstance().getClient().getBooleanValue("sale", false)));
+                    context.addApplicationListener(event -> {
+                        if (event instanceof ApplicationStartedEvent) {
+                            started.complete(null);
+                        } else if (event instanceof HeartbeatEvent) {
+                            milestones.addAll(
+                                    context.getBean(DiscoveryClient.class).getServices());
+                        }
+                    });
+                })
+                .run());
+
+        assertThat(milestones).containsExactly("orders", true);
+    }
+
+    @Test
+    void contextOfATestGoesOnWhenAllSeedsHaveFailed() {
+        ConfigurableApplicationContext context = startAsTest("fluxgossip.seeds=127.0.0.1:1,127.0.0.1:2");
+
+        assertThat(context.getBean(GossipNode.class).currentHealth().state()).isEqualTo(Health.State.JOINING);
+        assertThat(log.countAtAnyLevel("the test starts without its seeds")).isOne();
+        assertThat(log.warnings()).isEmpty();
+    }
+
+    @Test
+    void contextOfATestWaitsIfOneSeedAnswers() {
+        fillPeer("1", KEYS);
+
+        startAsTest("fluxgossip.seeds=127.0.0.1:1," + peer.address());
+
+        assertThat(milestones).contains(KEYS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1200ms, fluxgossip.wait-until-ready=true", "300ms, fluxgossip.strict=true"})
+    void contextOfATestWaitsOnRequestOrIfItsNodeIsAboutToBegin(String joinTimeout, String property) {
+        startAsTest("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.join-timeout=" + joinTimeout, property);
+
+        assertThat(log.countAtAnyLevel("topic 'prices' is ready")).isOne();
+    }
+
+    @Test
+    @Tag("slow")
+    void contextThatIsClosedOnTheThreadOfTheTimersEnds() {
+        // Reactor takes this thread for a non-blocking one. BlockHound, which would end the wait, does not.
+        Scheduler timers = Schedulers.newParallel(1, task -> new Thread(task, "only-timer"));
+        Schedulers.registerNonBlockingThreadPredicate(thread -> thread.getName().equals("only-timer"));
+        try {
+            ConfigurableApplicationContext context = application(
+                            "fluxgossip.seeds=127.0.0.1:1",
+                            "fluxgossip.expected-members=2",
+                            "fluxgossip.wait-until-ready=false")
+                    .initializers((GenericApplicationContext beans) -> beans.registerBean(
+                            GossipCustomizer.class, () -> node -> node.node(spec -> spec.timers(timers))))
+                    .run();
+            GossipNode node = context.getBean(GossipNode.class);
+            node.topic(NUMBERS).put("cannot be handed over", 1).block(Applications.LIMIT);
+
+            Mono.fromRunnable(context::close).subscribeOn(timers).block(Duration.ofSeconds(25));
+
+            assertThat(node.isDisposed()).isTrue();
+        } finally {
+            Schedulers.resetNonBlockingThreadPredicate();
+            timers.dispose();
+        }
+    }
+
+    /** Treats a failure of the main method as the launcher of Spring Boot's devtools does. */
+    private final class Launcher extends Thread {
+        private volatile @Nullable Throwable error;
+
+        @Override
+        public void run() {
+            try {
+                application("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2")
+                        .run();
+            } catch (RuntimeException failure) {
+                error = new InvocationTargetException(failure);
+                getUncaughtExceptionHandler().uncaughtException(this, error);
+            }
+        }
+    }
+
+    @Test
+    void restartDuringTheWaitIsNoFailedStart() {
+        Launcher launcher = new Launcher();
+        launcher.setUncaughtExceptionHandler((thread, failure) -> milestones.add(failure));
+        launcher.start();
+        awaitLastMilestone(LivenessState.CORRECT);
+
+        contexts.get(0).close();
+
+        DiscoveryTest.await("the end of the launcher", () -> !launcher.isAlive());
+        assertThat(launcher.error).isNull();
+        assertThat(milestones).containsExactly(LivenessState.CORRECT);
     }
 
     @Test

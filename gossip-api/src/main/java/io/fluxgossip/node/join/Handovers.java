@@ -27,7 +27,7 @@ public final class Handovers {
 
     // The default limits: without progress, and in all
     private static final long IDLE_MILLIS = 5_000;
-    private static final long TOTAL_MILLIS = 15_000;
+    public static final long TOTAL_MILLIS = 15_000;
 
     private final Loop loop;
     private final GossipCore core;

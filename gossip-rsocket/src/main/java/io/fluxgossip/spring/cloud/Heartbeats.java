@@ -1,6 +1,7 @@
 package io.fluxgossip.spring.cloud;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.spring.settings.TopicUser;
 import java.util.UUID;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -15,13 +16,14 @@ import reactor.util.Loggers;
  * Publishes a {@link HeartbeatEvent} when the instances of a service have changed. Spring Cloud Gateway reads the
  * services again only then.
  */
-final class Heartbeats implements SmartLifecycle {
+final class Heartbeats implements SmartLifecycle, TopicUser {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final Services services;
     private final ApplicationEventPublisher events;
     private volatile Disposable watching = Disposables.disposed();
+    private volatile boolean hasPublished;
 
     Heartbeats(Services services, ApplicationEventPublisher events) {
         this.services = services;
@@ -44,6 +46,17 @@ final class Heartbeats implements SmartLifecycle {
         } catch (RuntimeException failure) {
             LOG.warn("a listener has failed for a change of the services", failure);
         }
+        hasPublished = true;
+    }
+
+    @Override
+    public String topicName() {
+        return Services.OFFERS.name();
+    }
+
+    @Override
+    public boolean isUpToDate() {
+        return hasPublished || services.current().isEmpty();
     }
 
     @Override

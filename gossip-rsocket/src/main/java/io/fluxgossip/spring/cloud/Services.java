@@ -21,6 +21,8 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The registry of service instances, stored in a topic. Each member writes its offer as an owned entry under its own
@@ -44,6 +46,9 @@ final class Services {
     // Guarded by this object
     private @Nullable Offer own;
     private boolean acceptsTraffic = true;
+
+    /** Whether an offer may have been written. Before that there is nothing to remove. */
+    private boolean hasOffered;
 
     /** A service at an address, offered by a node. */
     record Offer(String service, String node, String host, int port, boolean secure, Map<String, String> metadata) {
@@ -102,7 +107,14 @@ final class Services {
 
     /** Writes again if the state has changed meanwhile, since the writes of two threads may overtake each other. */
     private void write() {
-        Optional<Offer> wanted = wanted();
+        Optional<Offer> wanted;
+        synchronized (this) {
+            wanted = wanted();
+            hasOffered |= wanted.isPresent();
+            if (!hasOffered) {
+                return;
+            }
+        }
         wanted.map(offer -> offers.put(offer.node(), offer, Put.owned()))
                 .orElseGet(() -> offers.remove(node.id().name()))
                 .onErrorComplete()
@@ -121,12 +133,16 @@ final class Services {
     synchronized Mono<Void> withdraw() {
         own = null;
         offering.update(Disposables.disposed()); // a context that starts again offers again
-
+        if (!hasOffered) {
+            return Mono.empty();
+        }
+        // The thread that closes the context, and waits for this, may be the only one of the default scheduler.
+        Scheduler timers = Schedulers.boundedElastic();
         return offers.remove(node.id().name())
                 .thenMany(offers.agreement())
                 .takeUntil(Agreement::isComplete)
-                .take(WITHDRAWAL_TIMEOUT)
-                .then(Mono.delay(IN_FLIGHT_GRACE))
+                .take(WITHDRAWAL_TIMEOUT, timers)
+                .then(Mono.delay(IN_FLIGHT_GRACE, timers))
                 .onErrorComplete()
                 .then();
     }

@@ -2,6 +2,8 @@ package io.fluxgossip.spring.features;
 
 import dev.openfeature.sdk.NoOpProvider;
 import dev.openfeature.sdk.OpenFeatureAPI;
+import dev.openfeature.sdk.ProviderState;
+import io.fluxgossip.spring.settings.TopicUser;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
@@ -9,7 +11,7 @@ import org.springframework.context.SmartLifecycle;
  * Ties the default provider of OpenFeature, which is global, to an application context. Spring's tests keep several
  * contexts, and start the one whose turn it is again. A context that has ended leaves no provider behind.
  */
-final class Registration implements SmartLifecycle, DisposableBean {
+final class Registration implements SmartLifecycle, DisposableBean, TopicUser {
 
     private volatile GossipFeatureProvider provider;
     private volatile boolean isRunning;
@@ -21,6 +23,18 @@ final class Registration implements SmartLifecycle, DisposableBean {
 
     private boolean isDefault() {
         return provider.equals(OpenFeatureAPI.getInstance().getProvider());
+    }
+
+    @Override
+    public String topicName() {
+        return provider.flags().name();
+    }
+
+    /** OpenFeature initializes a provider on a thread of its own, and serves the defaults until that has ended. */
+    @Override
+    public boolean isUpToDate() {
+        ProviderState state = OpenFeatureAPI.getInstance().getClient().getProviderState();
+        return !isDefault() || state == ProviderState.READY || state == ProviderState.STALE;
     }
 
     /** A provider that was replaced has been shut down for good, so this registers a copy. */

@@ -1,4 +1,4 @@
-/** Settings that the packages of the Spring integration share. Not for applications. */
+/** Interfaces that the packages of the Spring integration share. Not for applications. */
 @NullMarked
 package io.fluxgossip.spring.settings;
 

@@ -5,7 +5,9 @@ import static org.springframework.web.reactive.function.server.RouterFunctions.r
 import static org.springframework.web.reactive.function.server.ServerResponse.ok;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.spring.Applications;
+import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -366,5 +368,21 @@ public class DiscoveryTest {
         await(
                 "the end of the route",
                 () -> !Objects.requireNonNull(routes.get()).contains("orders"));
+    }
+
+    @Test
+    void instanceThatHasNeverBeenRegisteredRemovesNothing() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            GossipNode node = cluster.add("new", spec -> spec.strict().seeds(Seeds.fixed("nowhere:1")));
+            Duration start = cluster.time();
+            Services services = new Services(node);
+
+            services.setAcceptsTraffic(false);
+            services.offer("orders", "host", 80, false, Map.of());
+            services.withdraw().block(Applications.LIMIT);
+
+            // A write would have waited for the check, and advanced the time.
+            assertThat(cluster.time()).isEqualTo(start);
+        }
     }
 }
