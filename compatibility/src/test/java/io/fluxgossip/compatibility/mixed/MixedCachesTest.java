@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 
-/** Repeats one eviction through many replacements, beside an instance with the cache manager of the newest baseline. */
+/** Evictions between instances with the cache managers of this build and of a baseline. */
 @NeedsBaselines
 @Tag("mixed")
 class MixedCachesTest {
@@ -82,6 +84,25 @@ class MixedCachesTest {
             assertThat(written)
                     .hasSize(50)
                     .allSatisfy(value -> assertThat(value.split(" ", -1)).hasSize(4));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
+    void cachesOfBothVersionsEvictEachOthersKeys(Baseline baseline) throws Exception {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+                CacheLoader old = new CacheLoader(baseline)) {
+            List<Cache> caches = List.of(
+                    cacheOn(cluster.node("n1"), old.loadClass(GossipCacheManager.class.getName())),
+                    cacheOn(cluster.node("n2"), GossipCacheManager.class));
+
+            for (int turn = 0; turn < 4; turn++) {
+                caches.forEach(cache -> cache.put("tea", "old"));
+                caches.get(turn % 2).evict("tea");
+                cluster.advance(Duration.ofSeconds(3));
+
+                assertThat(caches).allMatch(cache -> cache.get("tea") == null);
+            }
         }
     }
 }

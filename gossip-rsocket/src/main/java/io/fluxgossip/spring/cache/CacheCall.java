@@ -26,7 +26,9 @@ record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
 
     /** What a cache does again when a transaction has ended. */
     interface Repetition {
-        void run(boolean isRolledBack);
+
+        /** @param wasWithin whether the transaction is known to have been running when the cache was changed */
+        void run(boolean wasWithin);
     }
 
     static CacheCall current() {
@@ -57,7 +59,7 @@ record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
 
         @Override
         public void afterCompletion(int status) {
-            action.run(status != STATUS_COMMITTED);
+            action.run(/* wasWithin= */ true);
         }
     }
 }

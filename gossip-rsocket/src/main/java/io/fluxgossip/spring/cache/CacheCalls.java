@@ -79,7 +79,7 @@ final class CacheCalls implements BeanPostProcessor, PriorityOrdered {
         } finally {
             CacheCall.CURRENT.set(outer.equals(CacheCall.NONE) ? null : outer);
             if (mayEvictTooEarly && !isReactive) {
-                Repetitions.repeat(evictions, /* isRolledBack= */ false);
+                Repetitions.repeat(evictions, /* wasWithin= */ false);
             }
         }
     }

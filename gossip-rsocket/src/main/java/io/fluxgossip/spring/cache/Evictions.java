@@ -4,13 +4,16 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
+import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.SharedTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,11 +21,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -30,9 +36,9 @@ import reactor.util.Loggers;
  * Sends the cache evictions of this instance to all other instances, through a topic. The key of an entry is a
  * {@link CachedName}: a cache and one of its keys, or a whole cache.
  *
- * <p>If two instances evict the same key concurrently, the topic keeps only one of the writes. So each value lists the
- * sequence number of the last eviction by every instance, such as {@code "3fa9:7 c01d:2"}, and an instance that finds
- * its own eviction missing writes it again. Instances of the first release write an empty value.
+ * <p>If two instances evict the same key concurrently, the topic keeps only one of the writes. So each value is a
+ * version vector: the number of the last eviction by every instance, such as {@code "3fa9:7 c01d:2"}. An instance that
+ * finds its own eviction missing writes it again. Instances of the first release write an empty value.
  *
  * <p>An instance's id begins with a hash of its node, so a new eviction can leave out the numbers of members that have
  * departed. Observers and earlier versions have random ids, which stay until there are too many. An eviction that is
@@ -42,6 +48,9 @@ final class Evictions {
 
     /** With this many entries in the topic, an eviction of another key clears its whole cache, which has one entry. */
     private static final int MAX_NAMED_EVICTIONS = Limits.DEFAULT.maxKeys() / 10 * 9;
+
+    /** Number of entries that are removed from a full topic. */
+    private static final int REPLACED_AT_ONCE = 1_000;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
@@ -61,6 +70,9 @@ final class Evictions {
 
     /** The caches whose clearing the topic has refused, and that wait for the next attempt. */
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
+    /** Number of evictions with a new name that the node has not applied yet, so that its topic does not count them. */
+    private final AtomicInteger queued = new AtomicInteger();
 
     private final GossipNode node;
     private final String self;
@@ -106,7 +118,7 @@ final class Evictions {
 
     private void send(CachedName evicted, boolean prunes) {
         boolean canBeNamed = StandardCharsets.UTF_8.newEncoder().canEncode(evicted.toString())
-                && (topic.size() < MAX_NAMED_EVICTIONS || topic.containsKey(evicted.toString()));
+                && (queued.get() + topic.size() < MAX_NAMED_EVICTIONS || topic.containsKey(evicted.toString()));
         CachedName name = canBeNamed ? evicted : new CachedName(evicted.cache(), null);
         String text = name.toString();
         String value;
@@ -115,7 +127,7 @@ final class Evictions {
             number++;
             Map<String, Long> applied = before == null ? Map.of() : before.others;
             own.put(text, new Known(number, applied));
-            Map<String, Long> numbers = parseNumbers(Objects.requireNonNullElse(topic.get(text), ""));
+            Map<String, Long> numbers = parseNumbers(topic.get(text));
             numbers.remove(self);
             if (prunes && !numbers.isEmpty()) {
                 prune(numbers, applied);
@@ -123,7 +135,10 @@ final class Evictions {
             numbers.put(self, number);
             value = format(numbers);
         }
+        int newNames = topic.containsKey(text) ? 0 : 1;
+        queued.addAndGet(newNames);
         topic.put(text, value, Put.expiring(GossipCacheManager.NEWS))
+                .doOnTerminate(() -> queued.addAndGet(-newNames))
                 .onErrorComplete(NodeClosedException.class)
                 .subscribe(null, failure -> onRefused(name, failure));
     }
@@ -134,11 +149,33 @@ final class Evictions {
             send(new CachedName(name.cache(), null));
         } else if (refused.add(name.cache())) {
             LOG.warn("an eviction from cache '{}' waits: {}", name.cache(), failure.getMessage());
-            Mono.delay(RETRY_PAUSE).subscribe(due -> {
+            Mono.delay(RETRY_PAUSE, Schedulers.boundedElastic()).subscribe(due -> {
+                if (topic.size() >= Limits.DEFAULT.maxKeys()) {
+                    makeRoom();
+                }
                 refused.remove(name.cache());
                 send(name);
             });
         }
+    }
+
+    /**
+     * Replaces evictions of single keys by the clearing of their caches, if several instances together have filled the
+     * topic. It takes the oldest ones, since the others are full too, and have those.
+     */
+    private void makeRoom() {
+        List<CachedName> oldest = topic.keys().stream()
+                .flatMap(name -> Stream.ofNullable(topic.entry(name)))
+                .sorted(Comparator.comparing(Entry::version))
+                .map(entry -> CachedName.parse(entry.key().toUtf8()))
+                .filter(name -> name.key() != null)
+                .limit(REPLACED_AT_ONCE)
+                .toList();
+        oldest.forEach(name -> topic.remove(name.toString()).onErrorComplete().subscribe());
+        oldest.stream()
+                .map(name -> new CachedName(name.cache(), null))
+                .distinct()
+                .forEach(this::send);
     }
 
     /**
@@ -171,9 +208,9 @@ final class Evictions {
                 .collect(Collectors.joining(" "));
     }
 
-    private static Map<String, Long> parseNumbers(String value) {
+    private static Map<String, Long> parseNumbers(@Nullable String value) {
         Map<String, Long> numbers = new TreeMap<>();
-        for (String part : value.split(" ", -1)) {
+        for (String part : Objects.requireNonNullElse(value, "").split(" ", -1)) {
             Matcher number = NUMBER.matcher(part);
             if (number.matches()) {
                 numbers.put(number.group(1), Long.parseLong(number.group(2)));
@@ -186,18 +223,19 @@ final class Evictions {
      * Processes a new value in the topic, and sends the eviction of this instance again if a concurrent write has
      * replaced it.
      *
+     * @param previous the value of this name that was processed last, and whose evictions are therefore applied
      * @param isOwn whether this instance has written the value
      * @return whether the value contains a new eviction by another instance, which the caller must apply
      */
-    boolean onValue(String name, String value, boolean isOwn) {
+    boolean onValue(String name, String value, @Nullable String previous, boolean isOwn) {
         Map<String, Long> others = parseNumbers(value);
         Long ownNumber = others.remove(self);
         boolean isOwnEvictionLost;
         boolean hasRemoteEviction;
         synchronized (own) {
             Known known = own.get(name);
-            hasRemoteEviction =
-                    !isOwn || (known != null && !known.others.entrySet().containsAll(others.entrySet()));
+            hasRemoteEviction = !isOwn
+                    || (known != null && !parseNumbers(previous).entrySet().containsAll(others.entrySet()));
             isOwnEvictionLost = known != null && !isOwn && (ownNumber == null || ownNumber < known.own);
             if (known != null) {
                 own.put(name, new Known(known.own, others));

@@ -33,18 +33,12 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
     static final TopicSpec<String, String> EVICTED = TopicSpec.of("evicted", Codec.utf8(), Codec.utf8());
 
     private final CacheManager local;
-    private final boolean isAsync;
     private final Evictions evictions;
     private final Map<String, GossipCache> caches = new ConcurrentHashMap<>();
     private final Disposable subscription;
 
     /** Creates a manager whose caches are created by {@code local}. */
     public GossipCacheManager(CacheManager local, GossipNode node) {
-        this(local, node, false);
-    }
-
-    private GossipCacheManager(CacheManager local, GossipNode node, boolean isAsync) {
-        this.isAsync = isAsync;
         this.local = local;
         Topic<String, String> evicted = node.topic(EVICTED);
         this.evictions = new Evictions(evicted, node);
@@ -71,13 +65,13 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
         if (!names.isEmpty()) {
             local.setCacheNames(names);
         }
-        return new GossipCacheManager(local, node, true);
+        return new GossipCacheManager(local, node);
     }
 
     private void onChange(NodeId self, Change<String, String> change) {
         if (change instanceof Change.Put<String, String> put) {
             boolean isOwn = put.version().origin().life().equals(self);
-            if (evictions.onValue(put.key(), put.value(), isOwn)) {
+            if (evictions.onValue(put.key(), put.value(), put.previous(), isOwn)) {
                 CachedName name = CachedName.parse(put.key());
                 GossipCache cache = cacheOf(name.cache());
                 if (cache != null) {
@@ -96,7 +90,7 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
     private @Nullable GossipCache cacheOf(String name) {
         return caches.computeIfAbsent(name, unknown -> {
             Cache cache = local.getCache(name);
-            return cache == null ? null : new GossipCache(cache, isAsync, evictions::send);
+            return cache == null ? null : new GossipCache(cache, evictions::send);
         });
     }
 

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -24,15 +25,21 @@ final class Loads {
     /** A load that takes longer is considered failed. */
     private static final Duration MAX_LOAD_TIME = Duration.ofMinutes(1);
 
+    private static final int MAX_RECENT_EVICTIONS = 1_024;
+
     private final LongSupplier nanos;
 
     /** The loads that are under way, by key; those that began last are behind. */
     private final Map<Object, Map<Long, Group>> all = new LinkedHashMap<>();
 
-    /** Number of evictions of any key. */
-    private long evictions;
+    /** Number of evictions of any key. It may be read without the lock. */
+    private final AtomicLong evictions = new AtomicLong();
 
-    private long updates;
+    /** The number of the last eviction of the keys with each hash code; the latest ones are last. */
+    private final Map<Integer, Long> recentEvictions = new LinkedHashMap<>();
+
+    /** The number of the last eviction that may have been that of any key. */
+    private long lastEvictionOfAnyKey;
 
     /** One load, and the number of evictions before it. */
     record Ticket(Object key, long owner, Group group, long evictions) {}
@@ -62,7 +69,7 @@ final class Loads {
         Group group = last.computeIfAbsent(owner, first -> new Group());
         group.underWay++;
         group.sinceNanos = nanos.getAsLong();
-        return new Ticket(key, owner, group, evictions);
+        return new Ticket(key, owner, group, evictionCount());
     }
 
     private void forgetOld() {
@@ -76,7 +83,7 @@ final class Loads {
     /** The value of this load is put; returns whether its key was, or may have been, evicted meanwhile. */
     boolean endsEvicted(Ticket load) {
         if (groupsOf(load.key).get(load.owner) != load.group) {
-            return evictions > load.evictions;
+            return mayBeEvictedSince(load.key, load.evictions);
         }
         end(load.key, load.owner);
         return load.group.lastEviction > load.evictions;
@@ -120,27 +127,40 @@ final class Loads {
         }
     }
 
+    /** Returns whether a key may have been evicted since {@link #evictionCount} had this value. */
+    boolean mayBeEvictedSince(Object key, long count) {
+        return lastEvictionOfAnyKey > count || recentEvictions.getOrDefault(key.hashCode(), 0L) > count;
+    }
+
     void evicted(Object key) {
-        evictions++;
+        recentEvictions.remove(key.hashCode());
+        recentEvictions.put(key.hashCode(), evictions.incrementAndGet());
+        if (recentEvictions.size() > MAX_RECENT_EVICTIONS) {
+            Iterator<Long> eldest = recentEvictions.values().iterator();
+            lastEvictionOfAnyKey = Math.max(lastEvictionOfAnyKey, eldest.next());
+            eldest.remove();
+        }
+        outdateLoadsOf(key);
+    }
+
+    void allEvicted() {
+        unknownKeyEvicted();
+        all.keySet().forEach(this::outdateLoadsOf);
+    }
+
+    /** Records the eviction of a key that no load has, but that a running update may be about to put. */
+    void unknownKeyEvicted() {
+        lastEvictionOfAnyKey = evictions.incrementAndGet();
+    }
+
+    private void outdateLoadsOf(Object key) {
         for (Group group : groupsOf(key).values()) {
-            group.lastEviction = evictions;
+            group.lastEviction = evictionCount();
             group.evictedNanos = nanos.getAsLong();
         }
     }
 
-    void allEvicted() {
-        evictions++;
-        all.keySet().forEach(this::evicted);
-    }
-
-    /** An update of this instance outdates the loads of its key, as an eviction does. */
-    void updated(Object key) {
-        evicted(key);
-        updates++;
-    }
-
-    /** Returns the number of evictions without those of {@link #updated}. */
     long evictionCount() {
-        return evictions - updates;
+        return evictions.get();
     }
 }

@@ -37,8 +37,8 @@ final class Repetitions {
         return annotations.getTransactionAttribute(method, type) != null;
     }
 
-    static void repeat(Queue<CacheCall.Repetition> evictions, boolean isRolledBack) {
-        Stream.generate(evictions::poll).takeWhile(Objects::nonNull).forEach(one -> one.run(isRolledBack));
+    static void repeat(Queue<CacheCall.Repetition> evictions, boolean wasWithin) {
+        Stream.generate(evictions::poll).takeWhile(Objects::nonNull).forEach(one -> one.run(wasWithin));
     }
 
     /** Returns the result of a reactive method, which repeats the evictions when its transaction has ended. */
@@ -62,16 +62,17 @@ final class Repetitions {
         return TransactionSynchronizationManager.forCurrentTransaction()
                 .filter(TransactionSynchronizationManager::isSynchronizationActive)
                 .<Runnable>map(transaction -> {
+                    boolean isActual = transaction.isActualTransactionActive();
                     transaction.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public Mono<Void> afterCompletion(int status) {
-                            return Mono.fromRunnable(() -> repeat(evictions, status != STATUS_COMMITTED));
+                            return Mono.fromRunnable(() -> repeat(evictions, isActual));
                         }
                     });
                     return () -> {};
                 })
                 .onErrorComplete(NoTransactionException.class)
                 .switchIfEmpty(Mono.fromSupplier(() ->
-                        hasManager.obtain() ? () -> repeat(evictions, /* isRolledBack= */ false) : evictions::clear));
+                        hasManager.obtain() ? () -> repeat(evictions, /* wasWithin= */ false) : evictions::clear));
     }
 }

@@ -9,12 +9,14 @@ import io.fluxgossip.spring.TestTransactions.Transactions;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
@@ -90,13 +92,18 @@ class AdviceOrderTest {
         @CacheEvict(cacheNames = "prices", beforeInvocation = true)
         public void evictEarlyBlocking(String item) {}
 
+        @CachePut("prices")
+        public Mono<String> updateWithoutTransaction(String item) {
+            return Mono.just("new row");
+        }
+
         @Cacheable("prices")
-        public String read(String item) {
+        public String read(Object item) {
             return "loaded";
         }
 
         @CachePut(cacheNames = "prices", key = "#p0")
-        public String updateDuring(String item, Runnable meanwhile) {
+        public String updateDuring(Object item, Runnable meanwhile) {
             meanwhile.run();
             return "overtaken";
         }
@@ -214,6 +221,65 @@ class AdviceOrderTest {
             loading.put("tea", "old row");
 
             assertThat(loading.get("tea", String.class)).isEqualTo("new row");
+        });
+    }
+
+    @Test
+    void updateIsDroppedHereOnlyIfItRanInATransaction() {
+        application(TransactionFirst.class).run(context -> {
+            Prices prices = context.getBean(Prices.class);
+
+            prices.updateBlocking("blocking");
+            prices.update("reactive").block();
+            prices.updateWithoutTransaction("none").block();
+            cluster.runUntilConverged();
+
+            assertThat(Stream.of("blocking", "reactive", "none").map(prices::read))
+                    .containsExactly("loaded", "loaded", "new row");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tea, 0, loaded", "tea, 2000, loaded", "milk, 0, overtaken"})
+    void updateIsNotKeptIfAnotherOfItsKeyOverlapsIt(String otherItem, int laterUpdates, String served) {
+        application(CacheFirst.class).run(context -> {
+            Prices prices = context.getBean(Prices.class);
+
+            prices.updateDuring("tea", () -> {
+                prices.updateWithoutTransaction(otherItem).block();
+                IntStream.range(0, laterUpdates).forEach(item -> prices.updateDuring(item, () -> {}));
+            });
+
+            assertThat(prices.read("tea")).isEqualTo(served);
+        });
+    }
+
+    @Test
+    void firstUpdateWithAClassOfKeysNoticesAnEviction() {
+        record Item(String name) {}
+        application(CacheFirst.class).run(context -> {
+            Prices prices = context.getBean(Prices.class);
+
+            prices.updateDuring(new Item("tea"), () -> {
+                there.evict(new Item("tea"));
+                cluster.runUntilConverged();
+            });
+
+            assertThat(prices.read(new Item("tea"))).isEqualTo("loaded");
+        });
+    }
+
+    @Test
+    void updateStaysCachedAfterAnEarlierEvictionByAnotherInstance() {
+        application(CacheFirst.class).run(context -> {
+            Prices prices = context.getBean(Prices.class);
+            there.evict("tea");
+            cluster.runUntilConverged();
+
+            prices.updateWithoutTransaction("tea").block();
+            cluster.runUntilConverged();
+
+            assertThat(prices.read("tea")).isEqualTo("new row");
         });
     }
 }

@@ -10,7 +10,9 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.rsocket.LogLines;
+import io.fluxgossip.spring.AllocatedBytes;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -26,11 +28,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.boot.cache.metrics.CacheMetricsRegistrar;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -259,5 +266,92 @@ class CacheManagerTest {
                     assertThat(cache.get("k", () -> cache.get("other", () -> "v")))
                             .isEqualTo("v");
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, false"})
+    void clearingReachesALoadThatIsRunning(boolean isAsync, boolean isReactive) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            CaffeineCacheManager local = new CaffeineCacheManager();
+            local.setAsyncCacheMode(isAsync);
+            local.setCacheSpecification("expireAfterWrite=10m");
+            Cache cache = Objects.requireNonNull(new GossipCacheManager(local, cluster.node("n1")).getCache("prices"));
+            Supplier<String> load = () -> {
+                cache.clear();
+                return "old";
+            };
+
+            String loaded = isReactive
+                    ? cache.retrieve("tea", () -> CompletableFuture.completedFuture(load.get()))
+                            .join()
+                    : cache.get("tea", load::get);
+
+            assertThat(loaded).isEqualTo("old");
+            assertThat(cache.get("tea")).isNull();
+        }
+    }
+
+    @Test
+    void reactiveLoadThatThrowsLeavesItsKeyUsable() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Cache cache = Objects.requireNonNull(
+                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+
+            assertThatThrownBy(() -> cache.retrieve("tea", () -> {
+                                throw new IllegalArgumentException();
+                            })
+                            .join())
+                    .isInstanceOf(IllegalArgumentException.class);
+
+            assertThat(cache.retrieve("tea", () -> CompletableFuture.completedFuture("new")))
+                    .isCompletedWithValue("new");
+        }
+    }
+
+    @Test
+    void hitDoesNotEncodeItsKey() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Cache cache = Objects.requireNonNull(
+                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+            SimpleKey key = new SimpleKey("tea".repeat(1_000), 1);
+
+            assertThat(AllocatedBytes.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);
+            assertThat(AllocatedBytes.perRun(
+                            () -> cache.retrieve(key, CompletableFuture::new).join()))
+                    .isLessThan(200);
+        }
+    }
+
+    /** One instance counts its queued evictions. Two fill the topic, since neither sees the queue of the other. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("slow")
+    void clearingFindsRoomAfterImportsOnBusyNodes(int importers) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+                LogLines log = LogLines.ofAll()) {
+            List<GossipCacheManager> managers = cluster.nodes().stream()
+                    .map(GossipCacheManager::overCaffeine)
+                    .toList();
+            List<Cache> articles = managers.stream()
+                    .map(manager -> manager.getCache("articles"))
+                    .toList();
+            List<Cache> rights =
+                    managers.stream().map(manager -> manager.getCache("rights")).toList();
+            rights.get(1).put("user", "admin");
+            IntStream.range(0, 75_000).forEach(articles.get(0)::evict);
+            cluster.runUntilConverged();
+            for (int i = 0; i < importers; i++) {
+                Cache cache = articles.get(i);
+                IntStream keys = IntStream.range(100_000 * (i + 1), 100_000 * (i + 1) + 26_000);
+                BusyLoop.runWithin(cluster.nodes().get(i), () -> keys.forEach(cache::evict));
+            }
+            cluster.advance(Duration.ofSeconds(5));
+            cluster.runByItself();
+
+            rights.get(0).evict("user");
+
+            DiscoveryTest.await("the eviction", () -> rights.get(1).get("user") == null);
+            assertThat(log.count("an eviction from cache 'rights' waits") > 0).isEqualTo(importers > 1);
+        }
     }
 }

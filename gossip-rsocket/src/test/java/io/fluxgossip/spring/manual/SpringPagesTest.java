@@ -55,7 +55,7 @@ class SpringPagesTest {
         CacheManager cacheManager(GossipNode node) {
             CaffeineCacheManager local = new CaffeineCacheManager();
             local.setCaffeine(Caffeine.newBuilder().expireAfterWrite(GossipCacheManager.NEWS));
-            local.setAsyncCacheMode(true); // Methods that return a Mono or a Flux need this.
+            local.setAsyncCacheMode(true); // Reactive methods, and those with sync = true, need this.
             return new GossipCacheManager(local, node);
         }
         // docs end
