@@ -13,6 +13,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.spring.AllocatedBytes;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -24,6 +25,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Flux;
 
@@ -197,6 +200,25 @@ class FeatureProviderTest {
             DiscoveryTest.await(
                     "ready",
                     () -> clients.stream().allMatch(client -> client.getProviderState() == ProviderState.READY));
+        }
+    }
+
+    /** An exception with the stack trace of a test takes several kilobytes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"blue", "1.2.3", "[beta]", "{name}", "on", "17"})
+    void textFlagIsEvaluatedWithoutAnException(String text) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, String> flags = cluster.node("n1").topic(Applications.Flags.FLAGS);
+            GossipFeatureProvider provider = GossipFeatureProvider.ofTexts(flags);
+            ImmutableContext context = new ImmutableContext();
+            for (String value : List.of("a", "b", "c", "d", text)) {
+                flags.put("flag", value).block(Applications.LIMIT);
+                assertThat(provider.getStringEvaluation("flag", "", context).getValue())
+                        .isEqualTo(value);
+            }
+
+            assertThat(AllocatedBytes.perRun(() -> provider.getStringEvaluation("flag", "", context)))
+                    .isLessThan(500);
         }
     }
 }
