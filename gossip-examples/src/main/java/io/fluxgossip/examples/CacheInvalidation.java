@@ -77,6 +77,8 @@ public final class CacheInvalidation {
                 cache.dropped().map("drops "::concat),
                 words -> words.size() == 1
                         ? cache.get(words.get(0)).defaultIfEmpty("nothing")
-                        : prices.write(words.get(0), words.get(1)).then(cache.invalidate(words.get(0))));
+                        : prices.write(words.get(0), words.get(1))
+                                .then(cache.invalidate(words.get(0)))
+                                .cache()); // A cancellation must not come between the two.
     }
 }

@@ -56,13 +56,19 @@ public final class Notifications {
                         notification -> notification.user().equals(user))
                 .map(Notification::text)
                 .onBackpressureBuffer(MAX_WAITING);
-        Flux<String> registered = Flux.usingWhen(
-                Mono.fromSupplier(
-                        () -> Long.toHexString(ThreadLocalRandom.current().nextLong())),
-                id -> connections
-                        .put(id, new Connection(user, instance), Put.owned())
-                        .then(Mono.never()),
-                id -> connections.remove(id).onErrorComplete());
+        Flux<String> registered = Flux.defer(() -> {
+            String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
+            // A cancellation can start the cleanup before the put, so the cleanup waits for that same write.
+            Mono<Version> joined = connections
+                    .put(id, new Connection(user, instance), Put.owned())
+                    .cache();
+            return Flux.usingWhen(
+                    Mono.just(id),
+                    open -> joined.then(Mono.never()),
+                    closed -> joined.onErrorComplete()
+                            .then(connections.remove(id))
+                            .onErrorComplete());
+        });
         // The user is registered after the subscription, so that no notification is missed.
         return received.materialize().mergeWith(registered.materialize()).dematerialize();
     }

@@ -42,14 +42,16 @@ public final class Presence {
 
     /** Keeps a user online until the subscriber cancels, or this node fails or leaves. */
     Flux<Version> connected(String user, String instance) {
-        return Flux.usingWhen(
-                Mono.fromSupplier(
-                        () -> Long.toHexString(ThreadLocalRandom.current().nextLong())),
-                id -> presence.put(id, new Connection(user, instance), Put.owned())
-                        .concatWith(Mono.never()),
-                presence::remove,
-                (id, failure) -> Mono.empty(),
-                presence::remove);
+        return Flux.defer(() -> {
+            String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
+            // A cancellation can start the cleanup before the put, so the cleanup waits for that same write.
+            Mono<Version> joined = presence.put(id, new Connection(user, instance), Put.owned())
+                    .cache();
+            return Flux.usingWhen(
+                    Mono.just(id),
+                    open -> joined.concatWith(Mono.never()),
+                    closed -> joined.onErrorComplete().then(presence.remove(id)).onErrorComplete());
+        });
     }
 
     private static Flux<?> serve(GossipNode node, Flux<String> lines) {

@@ -54,23 +54,37 @@ public final class RateLimit {
         private long count;
         private long nanos = clock.now(TimeUnit.NANOSECONDS);
 
-        /** Requests that this instance has allowed, but not yet added to the counter. */
-        private int pending;
+        /** Requests that have taken their token here, but were not yet seen in the counter. */
+        private long uncounted;
 
-        /** Refills the bucket, deducts the tokens used since the last call, and reserves one if it can. */
-        synchronized boolean take(long countNow) {
+        /**
+         * Refills the bucket, deducts the tokens that other instances have used, and takes one if it can. The counter
+         * is read under the lock, since an older value would make the next call deduct the same tokens again.
+         */
+        synchronized boolean take(String client) {
             long now = clock.now(TimeUnit.NANOSECONDS);
             tokens = Math.min(burst, tokens + (now - nanos) * perSecond / TimeUnit.SECONDS.toNanos(1));
-            tokens -= Math.max(0, countNow - count);
             nanos = now;
+
+            long countNow = used.get(client);
+            long added = Math.max(0, countNow - count);
+            long addedHere = Math.min(added, uncounted);
+            tokens -= added - addedHere;
+            uncounted -= addedHere;
             count = countNow;
-            boolean has = tokens - pending >= 1;
-            pending += has ? 1 : 0;
-            return has;
+
+            if (tokens < 1) {
+                return false;
+            }
+            tokens--;
+            uncounted++;
+            return true;
         }
 
-        synchronized void counted() {
-            pending--;
+        /** Returns the token of a request that could not be counted. */
+        synchronized void giveBack() {
+            tokens++;
+            uncounted--;
         }
     }
 
@@ -78,8 +92,8 @@ public final class RateLimit {
     Mono<Boolean> mayPass(String client) {
         return Mono.defer(() -> {
             Bucket bucket = buckets.computeIfAbsent(client, first -> new Bucket());
-            return bucket.take(used.get(client))
-                    ? used.add(client, 1).thenReturn(true).doFinally(end -> bucket.counted())
+            return bucket.take(client)
+                    ? used.add(client, 1).thenReturn(true).doOnError(failure -> bucket.giveBack())
                     : Mono.just(false);
         });
     }

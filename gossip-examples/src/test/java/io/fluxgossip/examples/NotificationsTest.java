@@ -3,17 +3,24 @@ package io.fluxgossip.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipMeter;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** A notification reaches a user through the instance to which the user is connected. */
 class NotificationsTest {
@@ -79,6 +86,27 @@ class NotificationsTest {
                             .gauge()
                             .value())
                     .isOne();
+        }
+    }
+
+    @Test
+    void usersWhoDisconnectWhileAnotherThreadConnectsThemAreNotRegistered() {
+        try (GossipNode node = RSocketGossip.cluster("test").startNow(Duration.ofSeconds(60))) {
+            Notifications notifications = new Notifications(node);
+            Scheduler other = Schedulers.newSingle("connecting", /* daemon= */ true);
+            for (int user = 0; user < 2_000; user++) {
+                CompletableFuture<Subscription> connection = new CompletableFuture<>();
+                other.schedule(notifications.connect("user-" + user).doOnSubscribe(connection::complete)::subscribe);
+                connection.orTimeout(60, TimeUnit.SECONDS).join().cancel();
+            }
+            other.disposeGracefully().block(Duration.ofSeconds(60));
+
+            assertThat(node.topic(Notifications.CONNECTIONS)
+                            .view()
+                            .states()
+                            .any(Map::isEmpty)
+                            .block(Duration.ofSeconds(60)))
+                    .isTrue();
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
@@ -82,5 +83,13 @@ class PresenceTest {
         cluster.advance(SOON);
         assertThat(seen).allMatch(online -> online.size() == 100);
         assertThat(seen.get(seen.size() - 1).values()).containsOnly("n2");
+    }
+
+    @Test
+    void userWhoIsGoneBeforeTheStreamStartsDoesNotStayOnline() {
+        first.connected("user-1", "n1").doOnSubscribe(Subscription::cancel).subscribe();
+        cluster.advance(SOON);
+
+        assertThat(seen).last().isEqualTo(Map.of());
     }
 }

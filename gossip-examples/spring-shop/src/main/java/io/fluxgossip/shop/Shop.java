@@ -61,6 +61,7 @@ class Shop {
         return views.takeUntilOther(stay(UUID.randomUUID().toString())).onBackpressureLatest();
     }
 
+    /** The removal can overtake a renewal on another thread. The lifetime then ends the entry. */
     private Flux<View> stay(String visitor) {
         return Flux.usingWhen(
                 Mono.just(visitor),

@@ -45,6 +45,9 @@ class ShopController {
 
     @PutMapping("/prices/{article:\\w+}")
     Mono<Void> change(@PathVariable String article, @RequestBody String price) {
-        return Mono.<Void>fromRunnable(() -> prices.change(article, price)).subscribeOn(Schedulers.boundedElastic());
+        // cache() keeps a client that disconnects from interrupting the change before its eviction.
+        return Mono.<Void>fromRunnable(() -> prices.change(article, price))
+                .subscribeOn(Schedulers.boundedElastic())
+                .cache();
     }
 }

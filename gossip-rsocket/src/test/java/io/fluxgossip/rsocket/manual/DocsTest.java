@@ -211,4 +211,12 @@ class DocsTest {
                 .map(DocsTest::withoutSpacing)
                 .allMatch(withoutSpacing(pages)::contains);
     }
+
+    @Test
+    void recipeForPresenceIsTheCodeThatIsCancelled() throws IOException {
+        assertThat(regions("../../spring/manual/PresenceRecipeTest", "docs"))
+                .map(DocsTest::withoutSpacing)
+                .singleElement()
+                .matches(withoutSpacing(Files.readString(ROOT.resolve("docs/guide/presence.md")))::contains);
+    }
 }
