@@ -25,6 +25,9 @@ final class PacketLossDetector {
     /** Number of retransmissions of one packet, which take about six seconds, after which it is considered lost. */
     private static final int RETRANSMIT_THRESHOLD = 5;
 
+    /** Longest time since data has arrived. It is shorter than the retransmissions, so a partition exceeds it. */
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
+
     private PacketLossDetector() {}
 
     /**
@@ -47,11 +50,15 @@ final class PacketLossDetector {
         }
     }
 
-    /** Whether the kernel keeps retransmitting a packet, although data has arrived within the last interval. */
+    /** Returns whether the kernel keeps retransmitting a packet, although data has arrived after it was first sent. */
+    static boolean isLossInOneDirection(int retransmissions, long millisSinceData) {
+        return retransmissions >= RETRANSMIT_THRESHOLD && millisSinceData < MAX_SILENCE.toMillis();
+    }
+
     private static boolean losesOutgoingPackets(EpollSocketChannel channel) {
         try {
             EpollTcpInfo info = channel.tcpInfo();
-            return info.retransmits() >= RETRANSMIT_THRESHOLD && info.lastDataRecv() < INTERVAL.toMillis();
+            return isLossInOneDirection(info.retransmits(), info.lastDataRecv());
         } catch (IllegalStateException | ChannelException closed) {
             return false;
         }
