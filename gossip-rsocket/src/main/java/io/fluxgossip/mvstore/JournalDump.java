@@ -91,8 +91,8 @@ public record JournalDump(String cluster, String node, List<Value> values) {
     }
 
     /**
-     * Writes the values to a new journal file. They get the current time as their version, so they supersede older
-     * values of the same keys on other members.
+     * Writes the values to a new journal file. They get the current time as their version, so they replace all that
+     * the members have written to these keys until now, also after the dump.
      *
      * @param file {@code <node>.mv} in the storage directory of the node
      * @throws StorageException if the file already exists, or cannot be written

@@ -1,6 +1,5 @@
 package io.fluxgossip.examples.cli;
 
-import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
@@ -10,16 +9,17 @@ import io.fluxgossip.mvstore.JournalDump.Value;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -36,6 +36,11 @@ final class DumpLines {
 
     private static final String EXPIRES = "expires";
     private static final String OWNED = "owned";
+    private static final String JSON_VALUE_EXAMPLE = "\"value\":\"{\\\"id\\\":17}\"";
+
+    /** The parts of a time as databases and {@code date} write it: day, time, and hours and minutes of the offset. */
+    private static final Pattern TIME = Pattern.compile("(\\S+)[Tt ]([\\d:.]+) ?(?:[Zz]|UTC|([+-]\\d\\d):?(\\d\\d)?)");
+
     private static final Set<String> FIELDS =
             Set.of("topic", "key", "keyBase64", "value", "valueBase64", "by", "at", "bytes", TTL, EXPIRES, OWNED);
 
@@ -51,6 +56,27 @@ final class DumpLines {
             @Nullable Instant expires,
             boolean isOwned) {}
 
+    /**
+     * A line to restore.
+     *
+     * @param expires replaces the lifetime of the value; null if the line has no such time
+     */
+    record Dumped(Value value, @Nullable Instant expires) {
+
+        /** Returns the value with the lifetime that is left at this time; empty if it has expired. */
+        Optional<Value> at(Instant now) {
+            if (expires == null) {
+                return Optional.of(value);
+            }
+            if (expires.isBefore(now.plusMillis(1))) {
+                return Optional.empty();
+            }
+            long leftMillis = io.fluxgossip.model.Durations.bounded(Duration.between(now, expires))
+                    .toMillis();
+            return Optional.of(new Value(value.topic(), value.key(), value.value(), "", 0, leftMillis));
+        }
+    }
+
     private DumpLines() {}
 
     /** Returns the row of {@code get --details} for the result of {@link io.fluxgossip.Topic#entry}. */
@@ -62,24 +88,29 @@ final class DumpLines {
         line.put("by", entry.origin().name()).put("at", JsonLines.time(entry.version()));
         Lease lease = entry.lease();
         if (lease != null && lease.isTimed()) {
-            long left = Math.max(1, lease.endMillis());
-            line.put(TTL, left)
-                    .put(
-                            EXPIRES,
-                            Instant.ofEpochMilli(System.currentTimeMillis())
-                                    .plusMillis(left)
-                                    .toString());
+            putLifetime(line, Math.max(1, lease.endMillis()), System.currentTimeMillis());
         }
         return (entry.isOwned() ? line.put(OWNED, true) : line).put("bytes", value.size());
     }
 
-    static String write(Value value) {
+    private static void putLifetime(ObjectNode line, long leftMillis, long nowMillis) {
+        line.put(TTL, leftMillis)
+                .put(
+                        EXPIRES,
+                        Instant.ofEpochMilli(nowMillis).plusMillis(leftMillis).toString());
+    }
+
+    /** @param readMillis the time from which the lifetime of the value counts */
+    static String write(Value value, long readMillis) {
         ObjectNode line = JsonNodeFactory.instance.objectNode().put("topic", value.topic());
         put(line, "key", value.key());
         put(line, "value", value.value());
         line.put("by", value.writer())
                 .put("at", Instant.ofEpochMilli(value.writtenMillis()).toString());
-        return JSON.writeValueAsString(value.ttlMillis() == 0 ? line : line.put(TTL, value.ttlMillis()));
+        if (value.ttlMillis() != 0) {
+            putLifetime(line, value.ttlMillis(), readMillis);
+        }
+        return JSON.writeValueAsString(line);
     }
 
     /** Adds bytes as text or, if they are not valid UTF-8, as Base64 in the field {@code name + "Base64"}. */
@@ -95,21 +126,19 @@ final class DumpLines {
     /**
      * Reads all values of a dump.
      *
+     * @param onIgnoredTime receives why an {@code expires} is ignored. Released versions accept any value there
      * @throws BadArgumentException naming the first line that is wrong, and why
      */
-    static List<Value> read(Utf8Lines in) throws IOException {
-        List<Value> values = new ArrayList<>();
-        for (String json = in.next(); json != null; json = in.next()) {
-            if (!json.isBlank()) {
-                try {
-                    values.add(value(JSON.readTree(json)));
-                } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
-                    throw new BadArgumentException(
-                            "line " + in.number() + " is none that --dump has written: " + wrong.getMessage());
-                }
+    static List<Dumped> read(InputStream in, Consumer<String> onIgnoredTime) throws IOException {
+        return JsonObjects.read(in, "--dump", line -> {
+            Value value = value(line);
+            try {
+                return new Dumped(value, line.hasNonNull(EXPIRES) ? expires(line) : null);
+            } catch (IllegalArgumentException noTime) {
+                onIgnoredTime.accept(String.valueOf(noTime.getMessage()));
+                return new Dumped(value, null);
             }
-        }
-        return values;
+        });
     }
 
     /**
@@ -132,15 +161,17 @@ final class DumpLines {
 
     private static Imported imported(JsonNode line) {
         if (line.has("value") && !line.get("value").isString()) {
-            throw new IllegalArgumentException(
-                    "'value' must be a text; counters, sets and siblings cannot be imported");
+            boolean mayBeMerged =
+                    line.get("value").isIntegralNumber() || line.get("value").isArray();
+            throw new IllegalArgumentException("'value' must be a text. Write JSON as a string, as in "
+                    + JSON_VALUE_EXAMPLE + (mayBeMerged ? "; counters, sets and siblings cannot be imported" : ""));
         }
         Bytes key = bytes(line, "key");
         Bytes value = bytes(line, "value");
         if (key.size() + value.size() > Limits.MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("key and value have more than " + Limits.MAX_ENTRY_BYTES + " bytes");
         }
-        Instant expires = line.has(EXPIRES) ? Instant.parse(text(line, EXPIRES)) : null;
+        Instant expires = line.has(EXPIRES) ? expires(line) : null;
         return new Imported(
                 key, value, ttlMillis(line), expires, line.path(OWNED).asBoolean(false));
     }
@@ -148,6 +179,25 @@ final class DumpLines {
     private static Value value(JsonNode line) {
         String topic = TopicConfig.of(text(line, "topic")).name();
         return new Value(topic, bytes(line, "key"), bytes(line, "value"), "", 0, ttlMillis(line));
+    }
+
+    /** A time without an offset is refused, since it could be that of any zone. */
+    private static Instant expires(JsonNode line) {
+        String text = text(line, EXPIRES).strip();
+        Matcher time = TIME.matcher(text);
+        try {
+            if (!time.matches()) {
+                return Instant.parse(text);
+            }
+            String offset =
+                    time.group(3) == null ? "Z" : time.group(3) + ":" + Objects.requireNonNullElse(time.group(4), "00");
+            return Instant.parse(time.group(1) + "T" + time.group(2) + offset);
+        } catch (DateTimeException wrong) {
+            throw new IllegalArgumentException(
+                    "'" + EXPIRES + "' must be a time with an offset, such as 2030-01-31T12:00:00Z, was "
+                            + line.get(EXPIRES),
+                    wrong);
+        }
     }
 
     private static String text(JsonNode line, String name) {

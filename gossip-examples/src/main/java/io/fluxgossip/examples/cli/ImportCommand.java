@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "import",
         description = "Writes the lines of get --json or store --dump to a topic of values, and ends"
-                + " when the members that have it open hold all. Deletes nothing.")
+                + " when the members that have it open hold all. Replaces newer values too, and deletes nothing.")
 final class ImportCommand extends TopicCommand {
 
     /** Number of values after which the command waits for the members, and reports its progress. */

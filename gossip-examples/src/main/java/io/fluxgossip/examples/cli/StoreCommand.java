@@ -1,6 +1,5 @@
 package io.fluxgossip.examples.cli;
 
-import io.fluxgossip.examples.page.Utf8Lines;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.mvstore.JournalDump;
 import io.fluxgossip.mvstore.JournalDump.Value;
@@ -9,6 +8,9 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -37,7 +39,10 @@ final class StoreCommand implements Callable<Integer> {
     @ArgGroup
     private Task task = new Task();
 
-    @Option(names = "--cluster", defaultValue = "gossip", description = "With --restore: the cluster of the node.")
+    @Option(
+            names = "--cluster",
+            defaultValue = "gossip",
+            description = "With --restore: the cluster of the node (default: ${DEFAULT-VALUE}).")
     private String cluster = "";
 
     @Spec
@@ -51,7 +56,7 @@ final class StoreCommand implements Callable<Integer> {
         @Option(
                 names = "--restore",
                 description = "Create the file from such lines on standard input. A node that starts with it writes"
-                        + " these values again, so they replace older ones on other nodes.")
+                        + " these values again, so they replace newer values on all members too.")
         private boolean restore;
 
         @Option(
@@ -69,16 +74,15 @@ final class StoreCommand implements Callable<Integer> {
         }
         try {
             if (task.restore) {
-                String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
-                JournalDump restored = new JournalDump(cluster, node, DumpLines.read(new Utf8Lines(System.in)));
-                restored.write(file);
-                out.println(restored.values().size() + " keys are in " + file);
+                restore(out);
             } else if (task.drop != null) {
                 JournalDump.drop(file, task.drop);
                 out.println("topic " + task.drop + " is deleted from " + file);
             } else {
+                long nowMillis = System.currentTimeMillis();
                 JournalDump dump = JournalDump.read(file);
-                (task.dump ? dump.values().stream().map(DumpLines::write) : summary(dump)).forEach(out::println);
+                (task.dump ? dump.values().stream().map(value -> DumpLines.write(value, nowMillis)) : summary(dump))
+                        .forEach(out::println);
             }
         } catch (CharConversionException malformed) {
             throw new BadArgumentException(malformed.getMessage() + "; nothing was restored");
@@ -89,6 +93,35 @@ final class StoreCommand implements Callable<Integer> {
             throw new CommandFailedException("standard output could not be written, so it is incomplete");
         }
         return 0;
+    }
+
+    private void restore(PrintWriter out) throws IOException {
+        String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
+        List<String> ignoredTimes = new ArrayList<>();
+        List<DumpLines.Dumped> lines = DumpLines.read(System.in, ignoredTimes::add);
+        Instant now = Instant.now();
+        List<Value> current =
+                lines.stream().flatMap(line -> line.at(now).stream()).toList();
+        new JournalDump(cluster, node, current).write(file);
+
+        out.println(current.size() + " keys are in " + file);
+        if (current.size() < lines.size()) {
+            warn("skipping " + (lines.size() - current.size()) + " values that have expired");
+        }
+        if (!ignoredTimes.isEmpty()) {
+            warn("only ttlMillis applies to " + ignoredTimes.size() + " values: " + ignoredTimes.get(0));
+        }
+        String ofEnvironment = System.getenv().getOrDefault("GOSSIP_CLUSTER", "");
+        if (!ofEnvironment.isEmpty() && !ofEnvironment.equals(cluster)) {
+            warn("the file is for cluster '" + cluster + "' (--cluster), but GOSSIP_CLUSTER is '" + ofEnvironment
+                    + "'");
+        }
+        warn("a node that starts with this file writes its values again, so they replace newer values on all members"
+                + " too. To replace a lost volume, start the node without a file instead");
+    }
+
+    private void warn(String line) {
+        Failures.say(spec.commandLine(), line);
     }
 
     private static Stream<String> summary(JournalDump dump) {

@@ -7,14 +7,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code gossip store}, including that {@code --restore} reads the format of {@code --dump}. */
 class StoreTest {
@@ -79,7 +85,7 @@ class StoreTest {
             {"topic":{},"key":"k","value":"v"}                             | topic
             {"topic":"","key":"k","value":"v"}                             | a topic name must have
             {"key":"k","value":"v"}                                        | topic
-            []                                                             | topic
+            [{}]                                                           | topic
             """)
     void aWrongFieldIsNamedWithItsLine(String line, String message) {
         assertThat(run("\n" + line.replace('\'', '"'), "store", file.toString(), "--restore"))
@@ -148,5 +154,90 @@ class StoreTest {
         assertThat(dump.start().getInputStream())
                 .asString(StandardCharsets.UTF_8)
                 .contains("東京", "5 €");
+    }
+
+    private int restore(String fields) {
+        return run(
+                "{\"topic\":\"t\",\"key\":\"k\",\"value\":\"v\"," + fields + "}",
+                "store",
+                file.toString(),
+                "--restore");
+    }
+
+    private Instant dumpedEnd() throws IOException {
+        out.getBuffer().setLength(0);
+        assertThat(run("", "store", file.toString(), "--dump")).isZero();
+        InputStream dump = new ByteArrayInputStream(out.toString().getBytes(StandardCharsets.UTF_8));
+        return Objects.requireNonNull(
+                DumpLines.readFor("t", dump, unknown -> {}).get(0).orElseThrow().expires());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2080-01-31T12:00:00Z",
+                "2080-01-31 12:00:00.000Z",
+                "2080-01-31 13:00:00+01",
+                "2080-01-31 06:30:00 -0530",
+                "2080-01-31 12:00:00 UTC"
+            })
+    void restoredValueEndsAtItsTime(String time) throws IOException {
+        assertThat(restore("\"ttlMillis\":5,\"expires\":\"" + time + "\"")).isZero();
+
+        assertThat(dumpedEnd()).isBetween("2080-01-31T11:59:55Z", "2080-01-31T12:00:05Z");
+    }
+
+    @Test
+    void expiredValueIsSkippedAndCounted() {
+        assertThat(restore("\"ttlMillis\":600000,\"expires\":\"2020-01-01T00:00:00Z\""))
+                .isZero();
+
+        assertThat(out.toString()).startsWith("0 keys");
+        assertThat(err.toString()).contains("skipping 1 values that have expired");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'\"by\":\"a\"', false",
+        "'\"expires\":null', false",
+        "'\"expires\":\"2020-01-01 00:00:00\"', true",
+        "'\"expires\":{}', true"
+    })
+    void lifetimeCountsFromTheRestoreWithoutAReadableTime(String field, boolean warns) throws IOException {
+        assertThat(restore("\"ttlMillis\":600000," + field)).isZero();
+
+        assertThat(Duration.between(Instant.now(), dumpedEnd()).toSeconds()).isBetween(540L, 600L);
+        assertThat(err.toString().contains("only ttlMillis applies to 1 values"))
+                .isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+    void indentedArrayIsRestored(Charset encoding) {
+        String array =
+                "[\n {\"topic\": \"t\",\n  \"key\": 1, \"value\": true},\n {\"topic\": \"t\", \"key\": 2, \"value\": 5}\n]";
+
+        assertThat(run(array.getBytes(encoding), "store", file.toString(), "--restore"))
+                .isZero();
+
+        assertThat(out.toString()).startsWith("2 keys");
+    }
+
+    @Test
+    void helpAndRestoreSayThatNewerValuesAreReplaced() {
+        run("", "store", "--help");
+        run("", "store", file.toString(), "--restore");
+
+        assertThat(List.of(out, err))
+                .allSatisfy(text -> assertThat(text.toString())
+                        .containsIgnoringWhitespaces("replace newer values on all members too"));
+    }
+
+    @Test
+    void importOfAJsonValueSaysHowToWriteIt() {
+        assertThat(run("{\"key\":\"k\",\"value\":{\"id\":17}}", "import", "t", "-", "--seed", "127.0.0.1:1"))
+                .isEqualTo(2);
+
+        assertThat(err.toString()).contains("\"value\":\"{\\\"id\\\":17}\"").doesNotContain("counters");
     }
 }
