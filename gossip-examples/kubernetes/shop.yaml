@@ -19,10 +19,12 @@ spec:
     spec:
       # For requests and writes that are under way; a node leaves within seconds.
       terminationGracePeriodSeconds: 60
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}} # For the pod policy "restricted".
       topologySpreadConstraints:
         - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: shop}}}
       containers:
         - name: shop
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           image: spring-shop:latest
           # The tag latest would be pulled from a registry. Load the local image instead, as with kind load docker-image.
           imagePullPolicy: IfNotPresent

@@ -5,8 +5,9 @@ metadata:
   name: shop-gossip
 spec:
   secretName: shop-gossip-tls
-  # All pods show the same certificate, so it names the cluster, and GossipCustomizer says whom it speaks for.
-  commonName: shop
+  # All pods show this certificate, so its wildcard must match FLUXGOSSIP_NAME below.
+  # A running cluster moves in steps, and nodes with durable topics keep their names: docs/reference/deployment.md.
+  dnsNames: ["*.shop"]
   duration: 2160h
   usages: [server auth, client auth]
   issuerRef: {name: shop-ca}
@@ -22,6 +23,8 @@ spec:
       containers:
         - name: shop
           env:
+            # This replaces the name in shop.yaml. Spring resolves the placeholder.
+            - {name: FLUXGOSSIP_NAME, value: "${HOSTNAME}.shop", valueFrom: null}
             - {name: FLUXGOSSIP_SSL_BUNDLE, value: gossip}
             - {name: SPRING_SSL_BUNDLE_PEM_GOSSIP_KEYSTORE_CERTIFICATE, value: /tls/tls.crt}
             - {name: SPRING_SSL_BUNDLE_PEM_GOSSIP_KEYSTORE_PRIVATEKEY, value: /tls/tls.key}

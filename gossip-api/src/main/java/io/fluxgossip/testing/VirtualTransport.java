@@ -248,7 +248,9 @@ final class VirtualTransport implements Transport, Transport.Listener {
         }
         Optional<ConnectionRefusedException> refusal = hello().refuses(peer.hello())
                 .or(() -> host().refusalOf(peer.hello().withoutSearch()).map(VirtualTransport::notAdmitted))
-                .or(() -> peer.host().refusalOf(hello()).map(VirtualTransport::notAdmitted));
+                .or(() -> peer.host()
+                        .refusalOf(hello())
+                        .map(reason -> ConnectionRefusedException.byPeer(Reason.NOT_ADMITTED, reason)));
         if (refusal.isPresent()) {
             fail(sink, refusal.get());
             return;

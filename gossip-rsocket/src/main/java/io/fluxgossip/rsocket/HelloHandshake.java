@@ -80,9 +80,11 @@ final class HelloHandshake {
     }
 
     /** Returns a refusal if the peer's certificate is not valid for its name, or if this node does not admit it. */
-    private Optional<ConnectionRefusedException> checkIdentity(Hello peer) {
+    private Optional<ConnectionRefusedException> checkIdentity(Hello peer, String ownSide) {
         return encryption
                 .refusalOf(socket, peer.node())
+                .map(reason -> reason + ", so " + ownSide + " refuses the name "
+                        + peer.node().name())
                 .or(() -> host.refusalOf(peer))
                 .map(HelloHandshake::notAdmitted);
     }
@@ -115,8 +117,8 @@ final class HelloHandshake {
                 .flatMap(answer -> {
                     Hello peerHello = answer.read(new HelloAnswer(hello));
                     Bytes opening = expect(Frame.Welcome.class, answer).opening();
-                    Optional<ConnectionRefusedException> refusal =
-                            checkKeyProof(peerHello, opening).or(() -> checkIdentity(peerHello));
+                    Optional<ConnectionRefusedException> refusal = checkKeyProof(peerHello, opening)
+                            .or(() -> checkIdentity(peerHello, "the side that dialled"));
                     return refuseIfPresent(refusal, peer).thenReturn(peerHello);
                 });
     }
@@ -179,7 +181,7 @@ final class HelloHandshake {
         Hello hello = ownHello.get();
         return checkKeyProof(greeting.hello(), greeting.opening())
                 .or(() -> hello.refuses(greeting.hello()))
-                .or(() -> checkIdentity(greeting.hello()))
+                .or(() -> checkIdentity(greeting.hello(), "the side that listens"))
                 .<Frame>map(Frame.Refusal::new)
                 .orElseGet(
                         () -> new Frame.Welcome(hello.withoutSearch(), proof == null ? Bytes.EMPTY : proof.opening()));

@@ -326,7 +326,8 @@ public final class SeedSearch {
                 closed++;
             } else if (failure instanceof ConnectionRefusedException refused && refused.reason() != Reason.OTHER) {
                 if (refusal == null) {
-                    refusal = seed.address + " refuses this node: " + refused.getMessage();
+                    refusal =
+                            seed.address + (refused.isByPeer() ? " refuses this node: " : ": ") + refused.getMessage();
                 }
             }
         }

@@ -130,7 +130,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     private String line(Address address, Finding finding) {
         String kind = finding.kind().name().toLowerCase(Locale.ROOT);
-        return line(address, kind, finding.kind().isWrong(), finding.text());
+        return line(address, kind, finding.kind().isWrong(), security.withHint(finding.text()));
     }
 
     private String line(Address address, String kind, boolean isWrong, String text) {

@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.examples.page.ObservedNetwork;
 import io.fluxgossip.examples.page.PageServer;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Mono;
 
 /**
  * The command {@code gossip node}, which reads commands from stdin and writes JSON lines to stdout. Runs until the
@@ -147,6 +149,11 @@ final class NodeCommand implements Callable<Integer> {
                 events.stream().map(topic -> topic.events(interval)).toList();
         GossipNode node = start(plan);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(node), "leave"));
+        node.health()
+                .flatMapIterable(Health::reasons)
+                .concatMap(reason -> Mono.justOrEmpty(security.hintFor(reason)))
+                .next()
+                .subscribe(hint -> System.err.println("gossip node: " + Output.printable(hint)));
         Stream<Watched> watched = Stream.concat(
                 specs.stream().map(TextSpec::watched),
                 eventSpecs.stream().map(spec -> new Watched(spec.name(), opened -> opened.topic(spec))));

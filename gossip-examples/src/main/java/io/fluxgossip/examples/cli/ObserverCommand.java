@@ -137,8 +137,10 @@ abstract class ObserverCommand implements Callable<Integer> {
                 .any(health -> health.state() != Health.State.JOINING)
                 .timeout(
                         JOIN_LIMIT,
-                        Mono.error(() -> new CommandFailedException("cannot join cluster '" + cluster + "' at " + seeds
-                                + ": " + String.join("; ", node.currentHealth().reasons()))))
+                        Mono.error(() ->
+                                new CommandFailedException("cannot join cluster '" + cluster + "' at " + seeds + ": "
+                                        + security.withHint(String.join(
+                                                "; ", node.currentHealth().reasons())))))
                 .block();
     }
 

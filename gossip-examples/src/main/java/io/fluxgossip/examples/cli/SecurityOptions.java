@@ -33,6 +33,8 @@ final class SecurityOptions {
             description = "File with the cluster key, which all members need.")
     private @Nullable Path secret;
 
+    private boolean looksLikeSeveralKeys;
+
     /** The three PEM files, which must be given together. */
     private static final class PemFiles {
 
@@ -85,7 +87,23 @@ final class SecurityOptions {
     /** Adds the given certificates and key to a node. Throws {@link IllegalArgumentException} if they are unusable. */
     RSocketGossip guard(RSocketGossip node) {
         RSocketGossip encrypted = pem == null ? node : node.tls(pem.tls());
-        return secret == null ? encrypted : encrypted.secret(Keyring.of(read(secret)));
+        if (secret == null) {
+            return encrypted;
+        }
+        String key = read(secret);
+        looksLikeSeveralKeys = key.contains(",") || key.strip().contains("\n");
+        return encrypted.secret(Keyring.of(key));
+    }
+
+    /** Returns a hint if a refusal may be due to a file with the keys of a rotation. Called after {@link #guard}. */
+    Optional<String> hintFor(String refusal) {
+        return looksLikeSeveralKeys && refusal.contains("another cluster key")
+                ? Optional.of("all of " + secret + " is taken for one key; if it has OLD,NEW, keep only one of them")
+                : Optional.empty();
+    }
+
+    String withHint(String refusal) {
+        return refusal + hintFor(refusal).map("; "::concat).orElse("");
     }
 
     private static String read(Path file) {

@@ -3,12 +3,14 @@ package io.fluxgossip.examples.cli;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A certificate authority that issues PEM files, and returns the command-line options for them. */
 final class PemFolder {
@@ -42,9 +44,23 @@ final class PemFolder {
 
     /** Issues a certificate for this name that expires after {@code left}, and returns the options that use it. */
     List<String> options(String name, Duration left) throws Exception {
-        X509Bundle leaf = new CertificateBuilder()
-                .ecp256()
-                .subject("CN=" + name)
+        return issue(name, new CertificateBuilder().subject("CN=" + name), left);
+    }
+
+    /** Issues a certificate without a common name, as cert-manager does for {@code dnsNames}. */
+    List<String> optionsForDnsNames(List<String> names) throws Exception {
+        CertificateBuilder request = new CertificateBuilder().subject("O=test");
+        // addSanDnsName refuses a wildcard, so this writes the DER of the extension: a sequence of short DNS names.
+        String elements = names.stream()
+                .map(name -> "\u0082" + (char) name.length() + name)
+                .collect(Collectors.joining());
+        byte[] sequence = ("0" + (char) elements.length() + elements).getBytes(StandardCharsets.ISO_8859_1);
+        request.addExtensionOctetString("2.5.29.17", /* critical= */ false, sequence);
+        return issue("tls", request, LONG);
+    }
+
+    private List<String> issue(String name, CertificateBuilder request, Duration left) throws Exception {
+        X509Bundle leaf = request.ecp256()
                 .notBefore(Instant.now().minus(LONG))
                 .notAfter(Instant.now().plus(left))
                 .buildIssuedBy(authority);
