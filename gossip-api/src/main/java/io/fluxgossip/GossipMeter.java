@@ -226,6 +226,31 @@ public enum GossipMeter {
      */
     public static final String UNREADABLE = "flux.gossip.unreadable";
 
+    /**
+     * Name of the counter of this node's writes that have failed because of a limit, by topic. The tag {@code limit} is
+     * {@code maxKeys}, {@code maxBytes}, {@code maxEntryBytes} or {@code heapBudget}. A {@code putAll} counts once, and
+     * an event only if it has not found room in time.
+     *
+     * @since 0.1.0
+     */
+    public static final String WRITES_REFUSED = "flux.gossip.writes.refused";
+
+    /**
+     * Name of the gauge for the used share of a limit. At 1, new keys are refused and events wait. The tag {@code
+     * scope} is {@code topic} or {@code partial} for the tightest limit of a topic, and {@code heap}, with an empty
+     * topic, for the heap budget.
+     *
+     * @since 0.1.0
+     */
+    public static final String LIMIT_USED = "flux.gossip.limit.used";
+
+    /**
+     * Name of the gauge that is 1 for the current {@link Health.State} and 0 for the others, by the tag {@code state}.
+     *
+     * @since 0.1.0
+     */
+    public static final String HEALTH = "flux.gossip.health";
+
     /** The kind of a meter. */
     public enum Type {
         /** A count that only increases. */

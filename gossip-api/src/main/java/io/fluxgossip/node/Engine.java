@@ -1,7 +1,6 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.access.RandomPortListener;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
@@ -113,6 +112,8 @@ public final class Engine implements Transport.Host, RandomPortListener {
         this.clockWatch = new ClockWatch(loop, core, settings.config().maxClockAhead());
         this.meters = new Meters(settings.telemetry().meters(), core.self(), loop::now, core.counters());
         this.meters.register(members);
+        this.meters.register(healthMonitor);
+        this.meters.register(settings.heapBudget());
         this.meters.register(clockWatch);
         this.certificate = new OwnCertificate(loop, healthMonitor);
         this.meters.register(certificate);

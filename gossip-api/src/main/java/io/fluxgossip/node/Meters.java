@@ -2,8 +2,10 @@ package io.fluxgossip.node;
 
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.health.ClockWatch;
+import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.health.OwnCertificate;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.loop.RefusalLog;
@@ -12,6 +14,8 @@ import io.fluxgossip.node.topic.LocalTopic;
 import io.fluxgossip.node.topic.StalenessFeed;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Counters;
+import io.fluxgossip.protocol.store.Capacity;
+import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.transport.Transport;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -22,8 +26,9 @@ import io.micrometer.core.instrument.Timer;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
@@ -50,9 +55,16 @@ final class Meters implements Transport.Traffic {
     private static final String UNREADABLE =
             "Failures to decode an entry, and received entries of another kind of topic; by topic.";
 
+    private static final String WRITES_REFUSED =
+            "Writes of this node that have failed because of a limit; by topic and limit.";
+    private static final String LIMIT_USED =
+            "Used share of the tightest limit of a topic (scope topic or partial) or of the heap budget (scope heap);"
+                    + " at 1, new keys are refused and events wait.";
+    private static final String HEALTH = "1 for the current state of health, and 0 for the others; by state.";
+
     private final @Nullable MeterRegistry registry;
     private final Tags tags;
-    private final List<Meter> registered = new CopyOnWriteArrayList<>();
+    private final Queue<Meter> registered = new ConcurrentLinkedQueue<>();
 
     private final LongSupplier clockMillis;
     private final RefusalLog refusalLog;
@@ -78,6 +90,24 @@ final class Meters implements Transport.Traffic {
 
     void register(Members members) {
         registerGauge(GossipMeter.MEMBERS, tags, members, Members::presentCount);
+    }
+
+    void register(HealthMonitor health) {
+        for (Health.State state : Health.State.values()) {
+            registerGauge(
+                    GossipMeter.HEALTH,
+                    null,
+                    HEALTH,
+                    tags.and("state", state.name()),
+                    health,
+                    watched -> watched.current().state() == state ? 1 : 0);
+        }
+    }
+
+    /** The gauge has an empty topic, since Prometheus needs the same tags for all meters of one name. */
+    void register(HeapBudget budget) {
+        Tags ofHeap = tags.and("topic", "", "scope", "heap");
+        registerGauge(GossipMeter.LIMIT_USED, "ratio", LIMIT_USED, ofHeap, budget, HeapBudget::usedShare);
     }
 
     void register(ClockWatch clockWatch) {
@@ -122,6 +152,24 @@ final class Meters implements Transport.Traffic {
         registerGauge(GossipMeter.SUBSCRIBERS, ofTopic, topic, LocalTopic::subscriberCount);
         registerCounter(GossipMeter.CONFLATED_FOR_SUBSCRIBERS, ofTopic, topic, LocalTopic::conflatedCount);
         registerCounter(GossipMeter.UNREADABLE, "entries", UNREADABLE, ofTopic, topic, LocalTopic::unreadableCount);
+        Tags scoped = ofTopic.and("scope", topic.spec().config().isPartial() ? "partial" : "topic");
+        registerGauge(
+                GossipMeter.LIMIT_USED,
+                "ratio",
+                LIMIT_USED,
+                scoped,
+                topic.replica().capacity(),
+                Capacity::usedShare);
+        // The counters exist from the start, or a monitor could not see the first refusals as an increase.
+        for (Capacity.Limit limit : Capacity.Limit.values()) {
+            registerCounter(
+                    GossipMeter.WRITES_REFUSED,
+                    null,
+                    WRITES_REFUSED,
+                    ofTopic.and("limit", limit.setting()),
+                    topic.refusedWrites(),
+                    refusals -> refusals.count(limit));
+        }
     }
 
     /** Registers the meters of a durable topic's journal. */
@@ -193,7 +241,12 @@ final class Meters implements Transport.Traffic {
     }
 
     private <T> void registerCounter(
-            String name, String unit, String description, Tags meterTags, T source, ToDoubleFunction<T> value) {
+            String name,
+            @Nullable String unit,
+            String description,
+            Tags meterTags,
+            T source,
+            ToDoubleFunction<T> value) {
         if (registry != null) {
             removeStale(registry, new Meter.Id(name, meterTags, unit, null, Meter.Type.COUNTER));
             registered.add(FunctionCounter.builder(name, source, value)
@@ -209,7 +262,12 @@ final class Meters implements Transport.Traffic {
     }
 
     private <T> void registerGauge(
-            String name, String unit, String description, Tags meterTags, T source, ToDoubleFunction<T> value) {
+            String name,
+            @Nullable String unit,
+            String description,
+            Tags meterTags,
+            T source,
+            ToDoubleFunction<T> value) {
         if (registry != null) {
             removeStale(registry, new Meter.Id(name, meterTags, unit, null, Meter.Type.GAUGE));
             registered.add(Gauge.builder(name, source, value)

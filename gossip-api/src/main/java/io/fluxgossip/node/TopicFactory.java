@@ -6,6 +6,7 @@ import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.health.HealthMonitor;
+import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
@@ -102,7 +103,8 @@ final class TopicFactory {
 
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
-        Inlet inlet = pipeline.createInlet(spec.name(), gate, mayBeHeldBack, journalBarrier);
+        RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());
+        Inlet inlet = pipeline.createInlet(spec.name(), gate, refusals, mayBeHeldBack, journalBarrier);
         WriteReceipts receipts =
                 new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
@@ -113,6 +115,7 @@ final class TopicFactory {
                 spec,
                 replica,
                 foreign,
+                refusals,
                 inlet,
                 new LocalTopic.Lifecycle(content, gate, mayBeHeldBack, leave),
                 receipts,

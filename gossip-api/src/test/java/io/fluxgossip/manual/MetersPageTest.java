@@ -28,7 +28,8 @@ class MetersPageTest {
     private static final String HEAD = "| Meter | Type | Unit | Meaning |\n|---|---|---|---|\n";
 
     private static String row(Meter.Id meter) {
-        String unit = Objects.requireNonNullElse(meter.getBaseUnit(), "seconds");
+        String unit = Objects.requireNonNullElse(
+                meter.getBaseUnit(), meter.getType() == Meter.Type.TIMER ? "seconds" : "none");
         assertThat(meter.getDescription()).isNotBlank();
         return "| `" + meter.getName() + "` | " + meter.getType().name().toLowerCase(Locale.ROOT) + " | " + unit + " | "
                 + meter.getDescription() + " |\n";
@@ -54,7 +55,7 @@ class MetersPageTest {
     @Test
     void thePageDescribesEachMeterAsItsRegistrationDoes() throws IOException {
         String rows = rows();
-        assertThat(rows).hasLineCount(GossipMeter.values().length + 3);
+        assertThat(rows).hasLineCount(GossipMeter.values().length + 6);
         String page = Files.readString(PAGE);
         String generated = page.substring(0, page.indexOf(HEAD) + HEAD.length()) + rows;
         if (Boolean.getBoolean("gossip.write")) {

@@ -1,7 +1,7 @@
 package io.fluxgossip.rsocket;
 
-import io.fluxgossip.access.RandomPortListener;
 import io.fluxgossip.model.CannotListenException;
+import io.fluxgossip.node.RandomPortListener;
 import io.fluxgossip.rsocket.encryption.Encryption;
 import io.fluxgossip.rsocket.encryption.PlainSockets;
 import io.fluxgossip.rsocket.encryption.TlsSockets;

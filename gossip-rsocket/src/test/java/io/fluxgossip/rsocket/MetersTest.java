@@ -66,7 +66,7 @@ class MetersTest {
             assertThat(registry.getMeters().stream()
                             .flatMap(meter -> meter.getId().getTags().stream())
                             .map(Tag::getKey))
-                    .containsOnly("node", "topic");
+                    .containsOnly("node", "topic", "limit", "scope", "state");
 
             a.dispose();
             a.onDispose().block(Cluster.LIMIT);
@@ -113,7 +113,7 @@ class MetersTest {
                     "a", spec -> spec.meters(prometheus).node(with -> with.storage(new MemoryStorage(1))));
             node.topic(SPEC.durable()).put("k", "1").block(Cluster.LIMIT);
             assertThat(prometheus.scrape().lines().filter(line -> line.contains("topic=\"t\"")))
-                    .hasSizeBetween(10, 20);
+                    .hasSizeBetween(10, 25);
         }
     }
 }

@@ -148,7 +148,7 @@ final class TopicCheck {
         if (phase != Phase.CLOSED) {
             hasChanged = false;
             List<NodeId> holders = phase == Phase.ON_TRIAL ? holdersForNextTrial() : List.of();
-            boolean wasHeldBack = topic.inlet().isHeldBack();
+            boolean wasHeldBack = isHeldBack();
             sample().flatMap(
                             sample -> servingAmong(holders, sample, wasHeldBack).map(serving -> judge(sample, serving)))
                     .onErrorReturn(Verdict.NO_FAULT)
@@ -238,7 +238,7 @@ final class TopicCheck {
             return;
         }
         isUnreadable = verdict.isUnreadable;
-        if (topic.inlet().isHeldBack() && verdict.lacksAnswers) {
+        if (isHeldBack() && verdict.lacksAnswers) {
             checkIn(SHORT_PAUSE_MILLIS);
             return;
         }
@@ -273,6 +273,10 @@ final class TopicCheck {
             loop.requestStatusCheck();
         }
         isReported = reason != null;
+    }
+
+    private boolean isHeldBack() {
+        return topic.inlet().heldBackReason() != null;
     }
 
     private void holdBack(@Nullable String reason) {

@@ -12,6 +12,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
@@ -72,6 +73,7 @@ public final class EventLog {
 
     private final Loop loop;
     private final Inlet inlet;
+    private final RefusedWrites refusals;
     private final EntryCodec<?, ?> codec;
     private final Replica replica;
     private final Limits limits;
@@ -92,9 +94,11 @@ public final class EventLog {
 
     private boolean isRetryScheduled;
 
-    public EventLog(Loop loop, Inlet inlet, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
+    public EventLog(
+            Loop loop, Inlet inlet, RefusedWrites refusals, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
         this.loop = loop;
         this.inlet = inlet;
+        this.refusals = refusals;
         this.codec = codec;
         this.replica = replica;
         this.limits = limits;
@@ -277,6 +281,7 @@ public final class EventLog {
             batch.finish(Mono.just(Objects.requireNonNull(replica.get(lastKey), "it was written")
                     .version()));
         } else if (refusal.limit() != WriteRefusedException.Limit.MAX_BYTES || !refusal.isTransient()) {
+            refusals.onRefused();
             batch.finish(Mono.error(refusal));
         } else {
             batch.unwritten = List.copyOf(batch.unwritten.subList(written.count(), writes.size()));
@@ -308,6 +313,7 @@ public final class EventLog {
         while (!waitingBatches.isEmpty() && waitingBatches.getFirst().deadlineMillis <= loop.now()) {
             Batch overdue = waitingBatches.getFirst();
             dequeue(overdue);
+            refusals.onRefused();
             overdue.finish(
                     Mono.error(WriteRefusedException.noRoomForEvent(codec.topic(), limits.maxBytes(), MAX_WAIT)));
         }

@@ -8,6 +8,7 @@ import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.CallSequence;
 import io.fluxgossip.node.loop.Loop;
@@ -80,6 +81,7 @@ public final class Inlet {
     private final WaitingCalls.Account callsAwaitingLoop;
     private final WaitingCalls.Account callsAwaitingOpening;
     private final ReadyGate readiness;
+    private final RefusedWrites refusals;
     private final ParkedCalls.OfTopic parking;
     private final CallOrder order;
     private final CallSequence sequence = new CallSequence();
@@ -127,6 +129,7 @@ public final class Inlet {
             ParkedCalls.OfTopic parking,
             String topic,
             ReadyGate readiness,
+            RefusedWrites refusals,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         this.loop = loop;
         this.core = core;
@@ -138,6 +141,7 @@ public final class Inlet {
         this.callsAwaitingLoop = loop.waitingCalls().newAccount(subject);
         this.callsAwaitingOpening = loop.delayedCalls().newAccount(subject);
         this.readiness = readiness;
+        this.refusals = refusals;
         this.parking = parking;
         this.order = order;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
@@ -363,7 +367,7 @@ public final class Inlet {
                     ? new NotReadyException("topic '" + topic + "' cannot be read from the disk")
                     : new IllegalStateException("topic '" + topic + "' could not be opened; the log has the cause");
         }
-        return input.call();
+        return refusals.watch(input);
     }
 
     private Version apply(PendingWrite pending) {
@@ -372,9 +376,7 @@ public final class Inlet {
         return written.entry().version();
     }
 
-    /**
-     * Applies writes up to the first one that is refused, and returns their number and the refusal, if any.
-     */
+    /** Applies writes up to the first one that is refused, and returns their number and the refusal, if any. */
     public AllWritten applyAll(List<PendingWrite> batch) {
         assert loop.isWithin();
         AllWritten written = core.write(loop.now(), topic, batch);
@@ -486,10 +488,5 @@ public final class Inlet {
     public @Nullable String heldBackReason() {
         assert loop.isWithin();
         return heldBackReason;
-    }
-
-    public boolean isHeldBack() {
-        assert loop.isWithin();
-        return heldBackReason != null;
     }
 }

@@ -3,6 +3,7 @@ package io.fluxgossip.node.pipeline;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
+import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.settings.Telemetry;
@@ -107,9 +108,13 @@ public final class Pipeline implements Effect.Handler {
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
     public Inlet createInlet(
-            String topic, ReadyGate readiness, boolean mayBeHeldBack, @Nullable Supplier<Mono<Void>> journalBarrier) {
+            String topic,
+            ReadyGate readiness,
+            RefusedWrites refusals,
+            boolean mayBeHeldBack,
+            @Nullable Supplier<Mono<Void>> journalBarrier) {
         ParkedCalls.OfTopic parking = parkedCalls.new OfTopic(mayBeHeldBack);
-        return new Inlet(loop, core, telemetry, callOrder, parking, topic, readiness, journalBarrier);
+        return new Inlet(loop, core, telemetry, callOrder, parking, topic, readiness, refusals, journalBarrier);
     }
 
     /** Lets the writes of a strict node go on without the checks of their topics, because the node is ending. */
@@ -215,7 +220,6 @@ public final class Pipeline implements Effect.Handler {
      */
     @Override
     public void ask(Effect.Ask request) {
-
         connections.withSession(
                 request.peer(),
                 session -> session.exchange(request.message(), Duration.ofMillis(request.timeoutMillis()))

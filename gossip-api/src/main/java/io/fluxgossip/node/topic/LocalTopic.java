@@ -17,6 +17,7 @@ import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.codec.ForeignEntries;
+import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
@@ -69,6 +70,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     final Store store;
 
     private final TopicSpec<K, V> spec;
+    private final RefusedWrites refusals;
     private final Lifecycle lifecycle;
     private final Subscribers modeSubscribers;
     private final Subscribers windowSubscribers;
@@ -115,6 +117,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
             TopicSpec<K, V> spec,
             Replica replica,
             ForeignEntries foreign,
+            RefusedWrites refusals,
             Inlet inlet,
             Lifecycle lifecycle,
             WriteReceipts receipts,
@@ -126,6 +129,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
         this.spec = parts.spec;
         this.replica = parts.replica;
         this.foreign = parts.foreign;
+        this.refusals = parts.refusals;
         this.inlet = parts.inlet;
         this.lifecycle = parts.lifecycle;
         this.receipts = parts.receipts;
@@ -184,6 +188,10 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     public ForeignEntries foreignEntries() {
         return foreign;
+    }
+
+    public RefusedWrites refusedWrites() {
+        return refusals;
     }
 
     public long unreadableCount() {

@@ -187,7 +187,7 @@ public final class MergedCells<K, V> {
     private void cleanUp() {
         assert loop.isWithin();
         cleanupMillis = Long.MAX_VALUE;
-        if (!inlet.isClosed() && !inlet.isHeldBack()) {
+        if (!inlet.isClosed() && inlet.heldBackReason() == null) {
             List<KeyChange<Bytes, Entry>> released = current().releaseKeptCells();
             if (!released.isEmpty()) {
                 onKeysChanged.accept(released);

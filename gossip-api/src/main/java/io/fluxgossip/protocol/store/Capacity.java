@@ -27,10 +27,22 @@ public final class Capacity {
     /** Local events must leave {@code maxBytes} divided by this number free, as room for events that are in flight. */
     private static final int IN_FLIGHT_RESERVE_DIVISOR = 8;
 
-    private enum Limit {
-        MAX_KEYS,
-        MAX_BYTES,
-        HEAP_BUDGET
+    /** The limits that can refuse an entry. */
+    public enum Limit {
+        MAX_KEYS("maxKeys"),
+        MAX_BYTES("maxBytes"),
+        HEAP_BUDGET("heapBudget"),
+        MAX_ENTRY_BYTES("maxEntryBytes");
+
+        private final String setting;
+
+        Limit(String setting) {
+            this.setting = setting;
+        }
+
+        public String setting() {
+            return setting;
+        }
     }
 
     /** The room that writes need in addition to the entries that they replace. */
@@ -54,6 +66,7 @@ public final class Capacity {
     private boolean isPartial;
     private @Nullable Predicate<Entry> replacesOtherEntries;
     private int writerCount = 2;
+    private @Nullable Limit limitOfLastRefusedWrite;
 
     // The received entries that were refused since the last call of forgetRefused: the limits that they exceeded, the
     // number of their keys, and the smallest need of a new key and of a larger value.
@@ -133,8 +146,7 @@ public final class Capacity {
         if (keys > 0 && valueCount() + keys > limits.maxKeys()) {
             return Limit.MAX_KEYS;
         }
-        long usableBytes = limits.maxBytes() - (holdsEvents ? limits.maxBytes() / IN_FLIGHT_RESERVE_DIVISOR : 0);
-        if (bytes > 0 && keyIndex.bytes() + bytes > usableBytes) {
+        if (bytes > 0 && keyIndex.bytes() + bytes > usableBytes()) {
             return Limit.MAX_BYTES;
         }
         HeapBudget.Account heap = keyIndex.heapAccount();
@@ -142,6 +154,21 @@ public final class Capacity {
                 || heap.fits(heapBytes, /* mayUseReserve= */ keys == 0)
                 || (isReceived && !isPartial && !holdsEvents && heap.fitsInSomeOrder(heapBytes));
         return fits ? null : Limit.HEAP_BUDGET;
+    }
+
+    private long usableBytes() {
+        return limits.maxBytes() - (holdsEvents ? limits.maxBytes() / IN_FLIGHT_RESERVE_DIVISOR : 0);
+    }
+
+    /**
+     * Returns the used share of the topic's tightest limit. At 1, new keys are refused and events wait. A thread other
+     * than that of the core may get a slightly outdated value.
+     */
+    public double usedShare() {
+        double ofBytes = (double) keyIndex.bytes() / usableBytes();
+        return Math.max(
+                ofBytes,
+                holdsEvents ? keyIndex.heapAccount().usedShareOfEvents() : (double) valueCount() / limits.maxKeys());
     }
 
     private int valueCount() {
@@ -173,17 +200,29 @@ public final class Capacity {
      */
     void check(String topic, PendingWrite write) {
         int payloadBytes = write.payloadBytes();
-        if (isTooLarge(payloadBytes)) {
-            throw WriteRefusedException.entryTooLarge(topic, payloadBytes, limits.maxEntryBytes());
-        }
-        Limit limit = write.needsRoom() ? exceededBy(write.key(), payloadBytes, /* isReceived= */ false) : null;
+        Limit limit = limitAgainst(write);
         if (limit != null) {
+            limitOfLastRefusedWrite = limit;
             throw switch (limit) {
+                case MAX_ENTRY_BYTES ->
+                    WriteRefusedException.entryTooLarge(topic, payloadBytes, limits.maxEntryBytes());
                 case MAX_KEYS -> WriteRefusedException.topicFull(topic, limits.maxKeys());
                 case MAX_BYTES -> WriteRefusedException.topicTooLarge(topic, limits.maxBytes());
                 case HEAP_BUDGET -> WriteRefusedException.outOfMemory(topic, heapBudgetBytes());
             };
         }
+    }
+
+    private @Nullable Limit limitAgainst(PendingWrite write) {
+        if (isTooLarge(write.payloadBytes())) {
+            return Limit.MAX_ENTRY_BYTES;
+        }
+        return write.needsRoom() ? exceededBy(write.key(), write.payloadBytes(), /* isReceived= */ false) : null;
+    }
+
+    /** Returns the limit for which {@link #check} has last thrown. Its exception does not tell the heap from bytes. */
+    public Limit limitOfLastRefusedWrite() {
+        return Objects.requireNonNull(limitOfLastRefusedWrite, "no write was refused");
     }
 
     boolean isTooLarge(int payloadBytes) {
@@ -256,15 +295,19 @@ public final class Capacity {
     /** Names each limit that has caused a refusal, with its value and its setting. */
     public String describeExceededLimits() {
         if (!hasRefusedForRoom()) {
-            return limits.maxEntryBytes() + " bytes for one entry (maxEntryBytes), or the transport's maxMessageBytes";
+            return describe(Limit.MAX_ENTRY_BYTES) + ", or the transport's maxMessageBytes";
         }
-        return exceededLimits.stream()
-                .map(limit -> switch (limit) {
-                    case MAX_KEYS -> limits.maxKeys() + " keys (maxKeys)";
-                    case MAX_BYTES -> limits.maxBytes() + " bytes (maxBytes)";
-                    case HEAP_BUDGET -> heapBudgetBytes() + " bytes of heap for all topics (NodeSpec.heapBudget)";
-                })
-                .collect(Collectors.joining(", and "));
+        return exceededLimits.stream().map(this::describe).collect(Collectors.joining(", and "));
+    }
+
+    /** Returns the value of a limit, and its setting. */
+    public String describe(Limit limit) {
+        return switch (limit) {
+            case MAX_KEYS -> limits.maxKeys() + " keys (maxKeys)";
+            case MAX_BYTES -> limits.maxBytes() + " bytes (maxBytes)";
+            case HEAP_BUDGET -> heapBudgetBytes() + " bytes of heap for all topics (NodeSpec.heapBudget)";
+            case MAX_ENTRY_BYTES -> limits.maxEntryBytes() + " bytes for one entry (maxEntryBytes)";
+        };
     }
 
     /** Returns how much this node holds. */
@@ -280,6 +323,7 @@ public final class Capacity {
             case MAX_KEYS -> limits.maxKeys() >= member.keys();
             case MAX_BYTES -> limits.maxBytes() >= member.bytes();
             case HEAP_BUDGET -> keyIndex.heapAccount().budget().bytesForLargeTopics() >= member.heapBytes();
+            case MAX_ENTRY_BYTES -> throw new AssertionError("only a lack of room is recorded");
         });
     }
 }

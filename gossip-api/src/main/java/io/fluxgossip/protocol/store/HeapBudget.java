@@ -116,6 +116,11 @@ public final class HeapBudget {
         return usedBytes.get() > maxBytes - 2 * (maxBytes / RESERVE_DIVISOR);
     }
 
+    /** Returns the used share of the bytes at which large topics refuse new keys. It exceeds 1 within the reserve. */
+    public double usedShare() {
+        return (double) usedBytes.get() / (maxBytes - maxBytes / RESERVE_DIVISOR);
+    }
+
     boolean hasRoomWithReserve() {
         return usedBytes.get() < maxBytes;
     }
@@ -228,6 +233,13 @@ public final class HeapBudget {
         /** Returns the most by which the last write that a node accepts can exceed a limit. */
         private long chargedAfterCheck() {
             return scaled(LEASE_BYTES + MERGED_KEY_BYTES + (kind == Kind.REGISTER_CELL ? ELEMENT_BYTES : 0));
+        }
+
+        /** Returns how near this topic is to the limit for all events, which applies once it is no longer small. */
+        double usedShareOfEvents() {
+            long limit = maxBytes / 2 - maxBytes / RESERVE_DIVISOR;
+            double ofSmallTopic = (double) topicBytes * SMALL_TOPIC_DIVISOR / maxBytes;
+            return Math.min(ofSmallTopic, (double) eventBytes.get() / Math.max(1, limit));
         }
 
         /** Returns whether the topic could not grow to twice its size. */

@@ -1,4 +1,4 @@
-package io.fluxgossip.access;
+package io.fluxgossip.node;
 
 /** A host of a transport that wants to know if the system chooses its port. Such a node cannot be a seed. */
 public interface RandomPortListener {
