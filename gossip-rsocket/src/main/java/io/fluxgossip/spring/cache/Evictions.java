@@ -161,7 +161,7 @@ final class Evictions {
 
     /**
      * Replaces evictions of single keys by the clearing of their caches, if several instances together have filled the
-     * topic. It takes the oldest ones, since the others are full too, and have those.
+     * topic. It removes the oldest entries, which all instances hold, so that room is made on each of them.
      */
     private void makeRoom() {
         List<CachedName> oldest = topic.keys().stream()

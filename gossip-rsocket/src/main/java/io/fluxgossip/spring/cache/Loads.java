@@ -25,6 +25,7 @@ final class Loads {
     /** A load that takes longer is considered failed. */
     private static final Duration MAX_LOAD_TIME = Duration.ofMinutes(1);
 
+    /** Number of keys whose last eviction is remembered. A method that overlaps more may have missed one of its key. */
     private static final int MAX_RECENT_EVICTIONS = 1_024;
 
     private final LongSupplier nanos;

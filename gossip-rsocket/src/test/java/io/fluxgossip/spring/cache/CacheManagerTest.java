@@ -309,6 +309,18 @@ class CacheManagerTest {
     }
 
     @Test
+    void reactiveLoadThatReadsItsOwnKeyFails() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Cache cache = Objects.requireNonNull(
+                    GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
+
+            assertThatThrownBy(() -> cache.retrieve("tea", () -> cache.retrieve("tea", CompletableFuture::new))
+                            .getNow(null))
+                    .hasMessageContaining("reads its own key");
+        }
+    }
+
+    @Test
     void hitDoesNotEncodeItsKey() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Cache cache = Objects.requireNonNull(
