@@ -4,7 +4,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.node.SharedTopics;
-import io.fluxgossip.spring.settings.TopicUser;
+import io.fluxgossip.spring.settings.TopicBackedBean;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,9 +26,9 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Delays the runners of an application, and so its acceptance of traffic, until its topic beans and {@link TopicUser}s
- * are ready. The start goes on with a warning if waiting does not help: a topic is held back or lacks room, or no entry
- * has arrived for some time. {@link StartListener} calls it.
+ * Delays the runners of an application, and so its acceptance of traffic, until its topic beans and each {@link
+ * TopicBackedBean} are ready. The start goes on with a warning if waiting does not help: a topic is held back or lacks
+ * room, or no entry has arrived for some time. {@link StartListener} calls it.
  */
 final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
 
@@ -40,7 +40,10 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
     static final String PROPERTY = "fluxgossip.wait-until-ready";
 
     private static final long CHECK_MILLIS = 100;
-    private static final Duration USER_CHECK_PAUSE = Duration.ofMillis(5);
+
+    /** Time between two calls of {@link TopicBackedBean#isUpToDate}. */
+    private static final Duration BEAN_CHECK_PAUSE = Duration.ofMillis(5);
+
     private static final Duration PROGRESS_LINE_INTERVAL = Duration.ofSeconds(2);
 
     private final ConfigurableApplicationContext context;
@@ -63,22 +66,22 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
      * Blocks the starting thread. Returns false if the application is being closed, so that its runners must not run.
      */
     boolean await() {
-        List<TopicUser> users = CreatedBeans.of(TopicUser.class, context.getBeanFactory());
+        List<TopicBackedBean> backed = CreatedBeans.of(TopicBackedBean.class, context.getBeanFactory());
         Set<String> topics = Stream.concat(
                         CreatedBeans.of(ReplicatedTopic.class, context.getBeanFactory()).stream()
                                 .map(ReplicatedTopic::name),
-                        users.stream().map(TopicUser::topicName))
+                        backed.stream().map(TopicBackedBean::topicName))
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         for (GossipNode node : CreatedBeans.of(GossipNode.class, context.getBeanFactory())) {
             if (node instanceof SharedTopics inside && !inside.isTimeStanding()) {
-                new OfNode(node, inside, topics).await(users);
+                new OfNode(node, inside, topics).await(backed);
             }
         }
         return !isClosing;
     }
 
-    /** The seeds of a service usually do not run during its build. */
+    /** Returns whether this is a test that has not asked to wait. Its seeds usually do not run during a build. */
     private boolean isTestThatNeedsNoCluster() {
         return context.containsBean(TestContexts.MARK)
                 && !context.getEnvironment().containsProperty(PROPERTY);
@@ -106,9 +109,9 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             this.topics = topics;
         }
 
-        void await(List<TopicUser> users) {
+        void await(List<TopicBackedBean> backed) {
             Disposable readiness = inside.whenReady(topics)
-                    .then(Mono.defer(() -> whenUpToDate(users)))
+                    .then(Mono.defer(() -> whenUpToDate(backed)))
                     .onErrorComplete()
                     .subscribe(null, null, ready::countDown);
             try {
@@ -137,13 +140,13 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             }
         }
 
-        private Mono<Void> whenUpToDate(List<TopicUser> users) {
+        private Mono<Void> whenUpToDate(List<TopicBackedBean> backed) {
             List<String> open = inside.openSpecs().stream().map(TopicSpec::name).toList();
-            return Flux.fromIterable(users)
-                    .filter(user -> open.contains(user.topicName()))
-                    .all(TopicUser::isUpToDate)
+            return Flux.fromIterable(backed)
+                    .filter(bean -> open.contains(bean.topicName()))
+                    .all(TopicBackedBean::isUpToDate)
                     .filter(areUpToDate -> areUpToDate)
-                    .repeatWhenEmpty(checks -> checks.delayElements(USER_CHECK_PAUSE, Schedulers.boundedElastic()))
+                    .repeatWhenEmpty(checks -> checks.delayElements(BEAN_CHECK_PAUSE, Schedulers.boundedElastic()))
                     .then();
         }
 

@@ -1,7 +1,7 @@
 package io.fluxgossip.spring.cloud;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.spring.settings.TopicUser;
+import io.fluxgossip.spring.settings.TopicBackedBean;
 import java.util.UUID;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -16,7 +16,7 @@ import reactor.util.Loggers;
  * Publishes a {@link HeartbeatEvent} when the instances of a service have changed. Spring Cloud Gateway reads the
  * services again only then.
  */
-final class Heartbeats implements SmartLifecycle, TopicUser {
+final class Heartbeats implements SmartLifecycle, TopicBackedBean {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 

@@ -3,7 +3,7 @@ package io.fluxgossip.spring.features;
 import dev.openfeature.sdk.NoOpProvider;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
-import io.fluxgossip.spring.settings.TopicUser;
+import io.fluxgossip.spring.settings.TopicBackedBean;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
@@ -11,7 +11,7 @@ import org.springframework.context.SmartLifecycle;
  * Ties the default provider of OpenFeature, which is global, to an application context. Spring's tests keep several
  * contexts, and start the one whose turn it is again. A context that has ended leaves no provider behind.
  */
-final class Registration implements SmartLifecycle, DisposableBean, TopicUser {
+final class Registration implements SmartLifecycle, DisposableBean, TopicBackedBean {
 
     private volatile GossipFeatureProvider provider;
     private volatile boolean isRunning;
