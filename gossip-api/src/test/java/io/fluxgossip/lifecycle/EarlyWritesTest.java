@@ -10,7 +10,9 @@ import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Merges;
 import io.fluxgossip.MergingSpec;
+import io.fluxgossip.MergingTopic;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.SiblingsTopic;
@@ -224,7 +226,7 @@ class EarlyWritesTest {
         }
 
         @Test
-        void updateThatFailsWithoutAValueRunsAgainWithTheFetchedOne() {
+        void functionOfAnUpdateReceivesTheFetchedValue() {
             cluster.node("n1").topic(SIBLINGS).put("k", "a").block(LIMIT);
             SiblingsTopic<String, String> siblings =
                     cluster.add("new", NodeSpec::strict).topic(SIBLINGS);
@@ -523,26 +525,67 @@ class EarlyWritesTest {
             assertThat(received).isSorted().doesNotHaveDuplicates();
         }
 
-        @Test
-        void updateWhoseFunctionWaitsForAWriteOfItsOwnEnds() {
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void updateWhoseFunctionWaitsForAWriteOfItsOwnKeepsItsPlaceInItsThread(boolean isOnAnotherThread) {
             SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
+            Mono<Version> own = siblings.put("log", "v")
+                    .subscribeOn(isOnAnotherThread ? Schedulers.boundedElastic() : Schedulers.immediate());
             siblings.put("k", "a").subscribe();
-            CompletableFuture<Void> isWaiting = new CompletableFuture<>();
-            CompletableFuture<Version> updated = siblings.update("k", old -> {
-                        CompletableFuture<Version> own =
-                                siblings.put("log", "v").toFuture();
-                        isWaiting.complete(null);
-                        assertThat(own).succeedsWithin(LIMIT);
-                        return String.join("", old) + "b";
+            siblings.update("k", old -> {
+                        own.block(LIMIT);
+                        return old.get(0) + "b";
                     })
-                    .subscribeOn(Schedulers.boundedElastic())
-                    .toFuture();
-            assertThat(isWaiting).succeedsWithin(LIMIT);
+                    .subscribe();
+            CompletableFuture<Version> last =
+                    siblings.update("k", old -> old.get(0) + "c").toFuture();
+
+            time.advanceTimeBy(ofSeconds(isOnAnotherThread ? 11 : 10));
+
+            assertThat(last).succeedsWithin(LIMIT);
+            assertThat(siblings.get("k")).containsExactly("abc");
+        }
+
+        @Test
+        void manyUpdatesRunOnceEachAndBeforeALaterWrite() {
+            MergingTopic<String, Long> sums = node.topic(
+                    TopicSpec.of("sums", Codec.utf8(), Codec.json(Long.class)).merging(Merges.max()));
+            AtomicInteger runs = new AtomicInteger();
+            IntStream.range(0, 10_000)
+                    .forEach(i -> sums.update("k", old -> (long) runs.incrementAndGet())
+                            .subscribe());
+            CompletableFuture<Long> seenByLater =
+                    topic.put("done", "v").mapNotNull(version -> sums.get("k")).toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 
-            assertThat(updated).succeedsWithin(LIMIT);
-            assertThat(siblings.get("k")).containsExactly("ab");
+            assertThat(seenByLater).succeedsWithin(LIMIT).isEqualTo(10_000L);
+        }
+
+        @Test
+        void cancelledWritesReturnTheirPermitsAtOnce() {
+            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
+            List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+            Flux.range(0, 150_000)
+                    .map(i -> i % 2 == 0 ? topic.put("k", "v") : siblings.update("k", old -> "v"))
+                    .doOnNext(write -> write.subscribe(null, failures::add).dispose())
+                    .subscribeOn(Schedulers.parallel())
+                    .blockLast(LIMIT);
+            node.close();
+
+            assertThat(failures).isEmpty();
+            assertThat(List.of(topic.size(), siblings.size())).containsOnly(0);
+        }
+
+        @Test
+        void closeDoesNotWaitForAnEndlessPutAllLongAfterTheCheck() {
+            topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
+            time.advanceTimeBy(ofSeconds(15));
+
+            node.close();
+
+            assertThat(node.onDispose().toFuture()).isDone();
         }
 
         @Test

@@ -74,7 +74,7 @@ class WriteOrderStormTest {
         BUSY_LOOP,
         /** The node is strict and has not found its cluster. Conditional writes would wait for more than the check. */
         PENDING_CHECK,
-        /** The writes to a strict node come from changing threads. These may overtake a repeated update. */
+        /** The writes to a strict node come from changing threads. */
         PENDING_CHECK_AND_CHANGING_THREADS
     }
 
@@ -271,7 +271,7 @@ class WriteOrderStormTest {
 
         private Mono<?> toSiblings(String key, String value) {
             SiblingsTopic<String, String> topic = node.topic(SIBLINGS);
-            return switch (random.nextInt(delay == Delay.PENDING_CHECK_AND_CHANGING_THREADS ? 2 : 3)) {
+            return switch (random.nextInt(3)) {
                 case 0 -> {
                     siblings.put(key, value);
                     yield topic.put(key, value);

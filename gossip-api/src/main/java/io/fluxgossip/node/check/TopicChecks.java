@@ -25,6 +25,7 @@ public final class TopicChecks {
     /** A node that does not call {@code ready()} counts as ready after this much time with all its topics ready. */
     private static final long READY_AFTER_MILLIS = 60_000;
 
+    /** A time that is never reached. */
     private static final long PAUSED = Long.MAX_VALUE;
 
     final Loop loop;

@@ -410,40 +410,23 @@ public final class Loop {
      *
      * @param permits the share of the {@link WaitingCalls} limit that the call holds while it is queued or parked; 0
      *     for a step of work that was accepted earlier, which is never refused or delayed
-     * @param caller identifies the calls among which this one keeps its place, usually by their thread
+     * @param thread the thread among whose calls this one keeps its place
      */
     public <T> Mono<T> callOrPark(
             Callable<T> work,
             CallSequence ofTopic,
             WaitingCalls.Account account,
             int permits,
-            Parking parking,
-            Object caller) {
+            ParkedCalls.OfTopic parking,
+            Thread thread) {
+        Object caller = ParkedCalls.callerOf(thread);
         return Mono.create(sink -> start(new ParkableCall<>(work, sink, account, permits, parking, caller), ofTopic));
     }
 
-    /** Decides whether a call that has reached the loop has to wait there. */
-    public interface Parking {
-
-        /** Returns false if neither the topic nor any parked call could delay a new call. Safe for any thread. */
-        boolean mayPark();
-
-        /** Called within the loop. Returns false if the call is to run at once, and otherwise resumes it later. */
-        boolean tryPark(Object caller, ParkedCall call);
-    }
-
-    /** A call that waits within the loop. Unlike a queued call, it has no effect if it is cancelled. */
-    public interface ParkedCall {
-
-        /** Lets the subscriber cancel the call, which runs this action on the cancelling thread. */
-        default void onCancel(Runnable action) {}
-
-        default boolean isCancelled() {
-            return false;
-        }
-
-        /** Runs the call unless it is cancelled, and returns its permits. Called once, within the loop. */
-        void resume();
+    /** Runs a task like {@link #run}, in the order of the calls to a topic. */
+    void runInSequence(CallSequence ofTopic, Runnable task) {
+        serialLoop.reserveStack();
+        serialLoop.runReserved(task, ofTopic);
     }
 
     /**
@@ -509,15 +492,6 @@ public final class Loop {
             } catch (Throwable thrown) {
                 failure = thrown;
             }
-            onWorkEnded();
-        }
-
-        /** Returns whether the call needs its permits even if the loop is idle. */
-        boolean mayPark() {
-            return false;
-        }
-
-        final void onWorkEnded() {
             if (steps.incrementAndGet() == READY) {
                 emitElsewhere();
             }
@@ -538,8 +512,19 @@ public final class Loop {
             if (admission == null) {
                 emit();
             } else {
-                account.release(permits, admission);
+                releasePermits();
                 WaitingCalls.deliverResult(this::emit);
+            }
+        }
+
+        /** Returns whether the call needs its permits even if the loop is idle. */
+        boolean mayPark() {
+            return false;
+        }
+
+        final void releasePermits() {
+            if (admission != null) {
+                account.release(permits, admission);
             }
         }
 
@@ -552,18 +537,18 @@ public final class Loop {
         }
     }
 
-    private final class ParkableCall<T> extends Call<T> implements ParkedCall {
-        private final Parking parking;
+    /** A call to a topic. While it is parked, unlike while it is queued, a cancellation withdraws it. */
+    private final class ParkableCall<T> extends Call<T> {
+        private final ParkedCalls.OfTopic parking;
         private final Object caller;
         private boolean wasParked;
-        private volatile boolean isCancelled;
 
         ParkableCall(
                 Callable<T> work,
                 MonoSink<T> sink,
                 WaitingCalls.Account account,
                 int permits,
-                Parking parking,
+                ParkedCalls.OfTopic parking,
                 Object caller) {
             super(work, sink, account, permits, /* isWait= */ false);
             this.parking = parking;
@@ -577,29 +562,9 @@ public final class Loop {
 
         @Override
         public void run() {
-            wasParked = parking.tryPark(caller, this);
-            if (!wasParked) {
-                super.run();
-            }
-        }
-
-        @Override
-        public void onCancel(Runnable action) {
-            sink.onCancel(() -> {
-                isCancelled = true;
-                action.run();
-            });
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return isCancelled;
-        }
-
-        @Override
-        public void resume() {
-            if (isCancelled) {
-                onWorkEnded();
+            wasParked = parking.mayPark();
+            if (wasParked) {
+                sink.onCancel(parking.runInTurn(caller, super::run, this::releasePermits));
             } else {
                 super.run();
             }

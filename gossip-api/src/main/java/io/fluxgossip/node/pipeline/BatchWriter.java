@@ -2,6 +2,7 @@ package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.loop.ParkedCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +82,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
 
     private int submittedSinceRequest;
     private long submittedBatches;
-    private long entriesAhead;
-    private long bytesAhead;
+    private long totalEntriesAhead;
+    private long totalBytesAhead;
 
     /** The number of the last batch that the loop has written whole. Belongs to the loop. */
     private long lastWritten;
@@ -92,7 +93,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
 
     private final Queue<Ahead<R>> ahead = new ArrayDeque<>();
 
-    /** Completes when a writer that had to wait has caught up with its publisher; null if it has. */
+    /** Completes when a writer that had to wait has caught up with its publisher; null without a wait. */
     private volatile @Nullable OneTimeSignal catchingUp;
 
     BatchWriter(
@@ -112,7 +113,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     }
 
     boolean hasCaughtUp() {
-        return catchingUp == null;
+        OneTimeSignal signal = catchingUp;
+        return signal == null || signal.hasHappened();
     }
 
     @Override
@@ -191,7 +193,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
             boolean wasWriting = isWriting;
             boolean wasUpstreamDone = isUpstreamDone; // read before the queue, so that no last element is missed
             if (!wasWriting && !ahead.isEmpty()) {
-                await(takeAhead().result);
+                follow(takeAhead().result);
             } else if (wasWriting && !mayRunAhead()) {
                 return;
             } else if (!pending.isEmpty()) {
@@ -220,8 +222,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private boolean mayRunAhead() {
         Limits limits = batches.limits();
         return !hasCaughtUp()
-                && entriesAhead < limits.maxKeys()
-                && bytesAhead < limits.maxBytes()
+                && totalEntriesAhead < limits.maxKeys()
+                && totalBytesAhead < limits.maxBytes()
                 && parking.hasRoomAhead();
     }
 
@@ -245,10 +247,14 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private void submit(List<W> batch, boolean isAhead) {
         long number = ++submittedBatches;
         submittedSinceRequest += batch.size();
-        if (hasCaughtUp()) {
-            catchingUp = inlet.beginCatchUpIfDelayed();
+        OneTimeSignal begun = hasCaughtUp() ? inlet.beginCatchUpIfDelayed() : null;
+        if (begun != null) {
+            catchingUp = begun;
         }
         Callable<R> write = () -> {
+            if (begun != null) {
+                inlet.limitCatchUp(begun);
+            }
             R result = batches.write().apply(batch);
             if (batches.isWhole().test(result)) {
                 lastWritten = number;
@@ -259,15 +265,15 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
         if (isAhead) {
             long bytes = batch.stream().mapToLong(batches.bytes()).sum();
             long heapBytes = bytes + batch.size() * ENTRY_OVERHEAD_BYTES + BATCH_OVERHEAD_BYTES;
-            entriesAhead += batch.size();
-            bytesAhead += bytes;
+            totalEntriesAhead += batch.size();
+            totalBytesAhead += bytes;
             parking.addBytesAhead(heapBytes);
             Mono<R> early = inlet.callBatch(
                             () -> lastWritten == number - 1 ? write.call() : null, /* isCatchingUp= */ true)
                     .share();
             ahead.add(new Ahead<>(early.onErrorComplete().subscribe(), early.switchIfEmpty(inTurn), heapBytes));
         } else {
-            await(inTurn);
+            follow(inTurn);
         }
     }
 
@@ -276,7 +282,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
         return ahead.remove();
     }
 
-    private void await(Mono<R> batch) {
+    /** Makes this the batch whose end the writer waits for. */
+    private void follow(Mono<R> batch) {
         isWriting = true;
         batches.outcome().apply(batch).subscribe(null, this::onBatchFailed, this::onBatchWritten);
     }

@@ -14,6 +14,7 @@ import io.fluxgossip.node.loop.CallSequence;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.OrderedGate;
+import io.fluxgossip.node.loop.ParkedCalls;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.AllWritten;
@@ -188,11 +189,27 @@ public final class Inlet {
         CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
         Function<@Nullable Entry, @Nullable Attempt> changeApart =
                 read -> order.<@Nullable Attempt>runApart(author, () -> change.apply(read));
-        Mono<Version> update = order.update(
-                author,
-                onApplied -> Mono.defer(() -> updateOnce(caller, key, store, changeApart, onApplied))
+        Function<Runnable, Mono<Version>> once = onApplied -> updateOnce(caller, key, store, changeApart, onApplied);
+        int permits = WaitingCalls.permitsFor(key.size());
+        if (!parking.mayAwaitCheck()) {
+            return inTurn(
+                    caller,
+                    key,
+                    permits,
+                    order.update(
+                            author,
+                            onApplied -> Mono.defer(() -> once.apply(onApplied)).retryWhen(afterConflict)));
+        }
+        Mono<Version> parked = parking.updateInTurn(
+                caller,
+                sequence,
+                update -> Mono.defer(() -> update.run(() -> once.apply(update::end)))
                         .retryWhen(afterConflict));
-        return inTurn(caller, key, WaitingCalls.permitsFor(key.size()), update);
+        return inTurn(
+                caller,
+                key,
+                permits,
+                whenLoaded(callsAwaitingLoop.withPermits(parked, permits, loop::mayBlock), permits));
     }
 
     /**
@@ -284,6 +301,11 @@ public final class Inlet {
         return caughtUp;
     }
 
+    /** Limits a catch-up whose wait has ended. An endless publisher would otherwise delay any later closing. */
+    void limitCatchUp(OneTimeSignal caughtUp) {
+        loop.schedule(caughtUp::complete, MAX_WAIT_AT_END.toMillis());
+    }
+
     /** Submits a batch. It needs no permits of {@link WaitingCalls}, since its {@link BatchWriter} has a bound. */
     <T> Mono<T> callBatch(Callable<T> input, boolean isCatchingUp) {
         return Mono.defer(() -> {
@@ -347,8 +369,12 @@ public final class Inlet {
     }
 
     private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
-        Mono<T> call =
-                loop.callOrPark(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits, parking, caller);
+        return whenLoaded(
+                loop.callOrPark(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits, parking, caller),
+                permits);
+    }
+
+    private <T> Mono<T> whenLoaded(Mono<T> call, int permits) {
         return opening.isIdle()
                 ? call
                 : opening.inTurn(this, call, turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock));
@@ -420,24 +446,26 @@ public final class Inlet {
     }
 
     /**
-     * Completes when the calls that were made before have left all queues in front of the loop, or after {@link
+     * Completes when the calls that were made before wait at most in the queue of the loop, or after {@link
      * #MAX_WAIT_AT_END}. Conditional writes to a topic that is not ready are not awaited.
      */
     public Mono<Void> whenCallsSubmitted() {
         return readiness
                 .whenWritesStarted()
-                .then(whenQueuesPassed())
+                .then(order.whenPassed(topic))
+                .then(whenOpeningPassed())
+                .then(parking.whenCallsEnded())
                 .and(Flux.fromIterable(catchUps).concatMap(OneTimeSignal::asMono))
                 .or(Mono.delay(MAX_WAIT_AT_END, loop.timers()).then());
     }
 
-    private Mono<Void> whenQueuesPassed() {
-        return order.whenPassed(topic).then(Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty()));
+    private Mono<Void> whenOpeningPassed() {
+        return Mono.defer(() -> opening.hasCalls() ? opening.whenPassed() : Mono.empty());
     }
 
     /** Completes within the loop after the calls to this topic that wait for its check, or for another topic's. */
     public Mono<Void> whenParkedCallsApplied() {
-        return whenQueuesPassed().take(ParkedCalls.MAX_WAIT, loop.timers()).then(parking.whenCallsResumed());
+        return whenOpeningPassed().then(parking.whenTurnComes());
     }
 
     /**
@@ -450,7 +478,7 @@ public final class Inlet {
         return readiness
                 .whenWritesStarted()
                 .then(Mono.fromRunnable(this::beginClosing))
-                .then(Mono.defer(() -> parking.mayPark() ? whenParkedCallsApplied() : Mono.empty()))
+                .then(Mono.defer(() -> parking.mayPark() ? parking.whenTurnComes() : Mono.empty()))
                 .then(whenCallsSubmitted())
                 .doOnTerminate(() -> loop.run(this::onClosed));
     }

@@ -6,6 +6,7 @@ import io.fluxgossip.node.connection.Session;
 import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.ParkedCalls;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.Answered;
 import io.fluxgossip.protocol.GossipCore;
