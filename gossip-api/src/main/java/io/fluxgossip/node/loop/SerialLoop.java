@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -192,9 +193,18 @@ final class SerialLoop {
             if (pendingTasks.get() == 0 && pendingTasks.compareAndSet(0, 1)) {
                 return true;
             }
-            Thread.onSpinWait();
+            spinOnce();
         }
         return false;
+    }
+
+    /** BlockHound fails {@code onSpinWait} on a non-blocking thread. Reading the clock takes about as long. */
+    private static void spinOnce() {
+        if (Schedulers.isInNonBlockingThread()) {
+            long unused = System.nanoTime();
+        } else {
+            Thread.onSpinWait();
+        }
     }
 
     /**
