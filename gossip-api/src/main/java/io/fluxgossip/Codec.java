@@ -22,6 +22,29 @@ public interface Codec<T> {
     /** Returns the key or value that these bytes were made of. */
     T decode(Bytes bytes);
 
+    /**
+     * A function for {@link #of}, which may throw a checked exception.
+     *
+     * @since 0.1.0
+     */
+    @FunctionalInterface
+    interface Conversion<A, B> {
+
+        /** Returns the converted input, which must not be null. */
+        B apply(A input) throws Exception;
+    }
+
+    /**
+     * Returns a codec that is made of two functions: {@code Codec.of(Price::toByteArray, Price::parseFrom)}. Any thread
+     * may call them, and the arrays are copied. Keep the codec or its spec in a field: an open topic is found again
+     * only with an equal spec, and two lambdas are not equal.
+     *
+     * @since 0.1.0
+     */
+    static <T> Codec<T> of(Conversion<T, byte[]> encode, Conversion<byte[], T> decode) {
+        return new Codecs.Converting<>(encode, decode);
+    }
+
     /** Returns a codec for text in UTF-8. Text with an unpaired surrogate is refused, since it has no UTF-8. */
     static Codec<String> utf8() {
         return Codecs.UTF8;
@@ -44,7 +67,11 @@ public interface Codec<T> {
 
     /**
      * Returns a codec for JSON that is safe for keys with sets or maps: equal objects have equal bytes, since elements
-     * and entries are sorted. It refuses objects that it could not read back unchanged. It needs Jackson 3.
+     * and entries are sorted. It needs Jackson 3.
+     *
+     * <p>It refuses an object whose JSON it cannot read, or whose copy would be written as other JSON. It accepts a
+     * loss that the JSON does not show, such as the fields of a subclass, or a {@code Long} in a property of type
+     * {@code Object}. The log warns of that, as for {@link #json(Class)}.
      */
     static <T> Codec<T> strictJson(Class<T> type) {
         return new Codecs.Json<>(CheckedJson.strict(type));

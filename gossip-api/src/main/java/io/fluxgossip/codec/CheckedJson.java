@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,9 +97,8 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
             if (!Arrays.equals(json, writer.write(read))) {
                 throw new IllegalArgumentException("it would be read back differently: " + read);
             }
-        } else {
-            CHECKS.get(format.rawType()).check(format, writer, object, json);
         }
+        CHECKS.get(format.rawType()).check(format, writer, object, json);
         return Bytes.wrap(json);
     }
 
@@ -166,6 +167,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         private static final int FIRST_OBJECTS = 100;
 
         private final AtomicInteger testCount = new AtomicInteger();
+        private final Set<String> subclasses = ConcurrentHashMap.newKeySet();
 
         /** The size of the largest object that was read back for a test. */
         private volatile int largest;
@@ -173,9 +175,12 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         private volatile boolean isUnreadable;
         private volatile boolean hasCheckedKey;
 
-        /** Tests the first objects, and then each that is twice as large as any before: size is a reason, too. */
+        /** Tests the first objects, the first of each subclass, and each that is twice as large as any before. */
         <T> void check(JsonFormat<T> codec, JsonFormat<T> writer, T object, byte[] json) {
-            if (isUnreadable || (testCount.get() >= FIRST_OBJECTS && json.length <= 2L * largest)) {
+            boolean isNewSubclass = object != null
+                    && object.getClass() != codec.rawType()
+                    && subclasses.add(object.getClass().getName());
+            if (isUnreadable || (!isNewSubclass && testCount.get() >= FIRST_OBJECTS && json.length <= 2L * largest)) {
                 return;
             }
             largest = Math.max(largest, json.length);
@@ -188,8 +193,12 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
                 if (!survives(writer, object)) {
                     isUnreadable = true;
                     LOG.warn(
-                            "{} reads back another value than it has written. Give each property a setter or a parameter of the constructor, or use a record; mark fields that need not be stored as transient; avoid properties of type Object, and subclasses without @JsonTypeInfo; add jackson-module-kotlin for Kotlin classes; use Instant for times with a zone. Codec.strictJson refuses values that it would write differently",
-                            codec);
+                            "{} reads back another value than it has written: a {} differs{}. See docs/reference/codecs.md",
+                            codec,
+                            object.getClass().getName(),
+                            SameContent.firstDifference(object, read(writer, json))
+                                    .map(path -> " in '" + path + "'")
+                                    .orElse(""));
                 }
             } catch (RuntimeException unreadable) {
                 isUnreadable = true;

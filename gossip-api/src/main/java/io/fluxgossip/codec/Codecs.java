@@ -2,6 +2,7 @@ package io.fluxgossip.codec;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** The codecs that {@link Codec} offers. */
@@ -30,6 +31,44 @@ public final class Codecs {
         @Override
         public String toString() {
             return name;
+        }
+    }
+
+    /** A codec made of two functions of the application; see {@link Codec#of}. */
+    public record Converting<T>(Conversion<T, byte[]> encoder, Conversion<byte[], T> decoder) implements Codec<T> {
+
+        public Converting {
+            Objects.requireNonNull(encoder, "encode");
+            Objects.requireNonNull(decoder, "decode");
+        }
+
+        @Override
+        public Bytes encode(T object) {
+            return Bytes.copyOf(call(encoder, object));
+        }
+
+        @Override
+        public T decode(Bytes bytes) {
+            return call(decoder, bytes.toArray());
+        }
+
+        private static <A, B> B call(Conversion<A, B> function, A input) {
+            try {
+                return Objects.requireNonNull(function.apply(input), "the function returned null");
+            } catch (RuntimeException unchecked) {
+                throw unchecked;
+            } catch (Exception checked) {
+                if (checked instanceof InterruptedException) {
+                    Thread.currentThread().interrupt();
+                }
+                throw new IllegalArgumentException(checked);
+            }
+        }
+
+        /** Tells codecs of different functions apart, for the error that a topic is open with another spec. */
+        @Override
+        public String toString() {
+            return "Codec.of@" + Integer.toHexString(hashCode());
         }
     }
 

@@ -2,6 +2,7 @@ package io.fluxgossip.codec;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,6 +45,9 @@ public final class SameContent {
 
     private final Predicate<Field> isCompared;
 
+    /** Receives the first field that differs, and then the fields that contain it. */
+    private Consumer<Field> onDifference = field -> {};
+
     /** A value that has a faster way to compare all its parts with those of another of its class. */
     public interface ComparesItself {
         boolean hasSameContentAs(Object other);
@@ -64,6 +69,19 @@ public final class SameContent {
     /** Returns whether a decoded copy has the classes and fields of its original, except those that are not stored. */
     static boolean isCopy(Object original, Object copy) {
         return new SameContent(SameContent::isStored).isSame(original, copy, 0);
+    }
+
+    /**
+     * Returns the path of the first field in which a copy differs, such as {@code offer.percent}; empty if the objects
+     * differ as a whole. It has no keys of maps, since those are data.
+     */
+    static Optional<String> firstDifference(Object original, @Nullable Object copy) {
+        SameContent comparison = new SameContent(SameContent::isStored);
+        List<String> path = new ArrayList<>();
+        comparison.onDifference = field -> path.add(0, field.getName());
+        return comparison.isSame(original, copy, 0) || path.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(".", path));
     }
 
     private static boolean isStored(Field field) {
@@ -110,7 +128,26 @@ public final class SameContent {
         if (isOfJdk(one.getClass()) || one instanceof Enum) {
             return Objects.deepEquals(one, other);
         }
-        return one.getClass() == other.getClass() && haveSameFields(one, other, depth);
+        if (one.getClass() != other.getClass()) {
+            firstFieldThatIsLacking(one, other).ifPresent(onDifference);
+            return false;
+        }
+        return haveSameFields(one, other, depth);
+    }
+
+    private Optional<Field> firstFieldThatIsLacking(Object original, Object copy) {
+        return FIELDS.get(original.getClass()).orElse(List.of()).stream()
+                .filter(isCompared)
+                .filter(field -> !field.getDeclaringClass().isInstance(copy))
+                .findFirst();
+    }
+
+    private boolean haveSame(Field field, Object one, Object other, int depth) {
+        boolean isSame = isSame(read(field, one), read(field, other), depth + 1);
+        if (!isSame) {
+            onDifference.accept(field);
+        }
+        return isSame;
     }
 
     /** The text of a record stands in for its fields if those are hidden, since it normally shows all of them. */
@@ -119,9 +156,7 @@ public final class SameContent {
             return true;
         }
         return FIELDS.get(one.getClass())
-                .map(fields -> fields.stream()
-                        .filter(isCompared)
-                        .allMatch(field -> isSame(read(field, one), read(field, other), depth + 1)))
+                .map(fields -> fields.stream().filter(isCompared).allMatch(field -> haveSame(field, one, other, depth)))
                 .orElseGet(() -> one instanceof Record
                         && one.equals(other)
                         && one.toString().equals(other.toString()));

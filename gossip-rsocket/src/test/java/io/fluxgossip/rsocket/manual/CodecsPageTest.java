@@ -4,15 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import com.google.protobuf.Timestamp;
 import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.View;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.CodecException;
+import io.fluxgossip.rsocket.LogLines;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -21,6 +38,9 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the examples of codecs and of a constructor that rejects a missing field. */
 class CodecsPageTest extends PageExamples {
@@ -156,5 +176,123 @@ class CodecsPageTest extends PageExamples {
         assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(tooLarge));
         assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(tooLarge.first(3)));
         assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(Bytes.wrap(new byte[] {-1, -1})));
+    }
+
+    /** A value with subtypes. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Payment {
+        /** Paid at once. */
+        record Card(String number) implements Payment {}
+
+        /** Paid within some days. */
+        record Invoice(int days) implements Payment {}
+    }
+
+    private <T> void assertReplicates(Codec<T> codec, T value) {
+        List<Topic<String, T>> copies =
+                cluster.topics(TopicSpec.of(value.getClass().getSimpleName(), Codec.utf8(), codec));
+        copies.get(0).put("k", value).block();
+        cluster.runUntilConverged();
+        assertThat(copies.get(1).get("k")).isEqualTo(value);
+    }
+
+    @Test
+    void genericSealedProtobufAndJackson2ValuesReachAnotherNode() {
+        ObjectMapper mapper = new ObjectMapper();
+        Codec<List<Price>> lists = Codec.json(JsonMapper.shared(), new TypeReference<>() {});
+        Codec<Timestamp> times = Codec.of(Timestamp::toByteArray, Timestamp::parseFrom);
+        Codec<Price> prices = Codec.of(mapper::writeValueAsBytes, json -> mapper.readValue(json, Price.class));
+
+        assertReplicates(lists, List.of(new Price(250)));
+        assertReplicates(Codec.json(Payment.class), new Payment.Card("4"));
+        assertReplicates(times, Timestamp.getDefaultInstance());
+        assertReplicates(prices, new Price(250));
+        assertThat(Codec.json(Payment.class).encode(new Payment.Invoice(30)).toUtf8())
+                .isEqualTo("{\"@type\":\"Invoice\",\"days\":30}");
+    }
+
+    @Test
+    void codecOfFunctionsCopiesArraysAndReportsFailures() {
+        byte[] reused = {-1};
+        Topic<String, Timestamp> topic =
+                node.topic(TopicSpec.of("t", Codec.utf8(), Codec.<Timestamp>of(time -> reused, Timestamp::parseFrom)));
+
+        topic.put("k", Timestamp.getDefaultInstance()).block();
+        reused[0] = 0;
+
+        assertThat(Objects.requireNonNull(topic.entry("k")).value()).isEqualTo(Bytes.wrap(new byte[] {-1}));
+        assertThatThrownBy(() -> topic.get("k"))
+                .isInstanceOf(CodecException.class)
+                .hasRootCauseInstanceOf(IOException.class);
+    }
+
+    private static class Offer {
+        public String article = "secret";
+    }
+
+    private static final class Discount extends Offer {
+        public int percent = 30;
+    }
+
+    @Test
+    void jsonCodecsWarnOnceOfTheFirstPropertyThatDiffers() {
+        record Session(Map<String, Object> attributes) {}
+        record Visit(String page, List<Session> sessions) {}
+        record Query(Set<String> words) {}
+        Session session = new Session(Map.of("secret", 5L));
+        try (LogLines lines = new LogLines()) {
+            Stream.concat(Stream.generate(Offer::new).limit(200), Stream.of(new Discount(), new Discount()))
+                    .forEach(Codec.strictJson(Offer.class)::encode);
+            Codec.strictJson(Session.class).encode(session);
+            Codec.json(Visit.class).encode(new Visit("secret", List.of(session)));
+            Codec.strictJson(Query.class).encode(new Query(new LinkedHashSet<>(List.of("b", "a"))));
+
+            assertThat(lines.warnings())
+                    .allSatisfy(line -> assertThat(line).contains("codecs.md").doesNotContain("secret"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("Discount differs in 'percent'"),
+                            line -> assertThat(line).contains("Session differs in 'attributes'"),
+                            line -> assertThat(line).contains("Visit differs in 'sessions.attributes'"));
+        }
+    }
+
+    @Test
+    void namingOfJackson2IsIgnoredBesideJackson3() {
+        @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+        record Name(
+                String firstName, @JsonProperty("last_name") String lastName) {}
+
+        assertThat(Codec.json(Name.class).encode(new Name("a", "b")).toUtf8()).contains("firstName", "last_name");
+    }
+
+    /** Spring lists the methods of each bean, and those of a codec name classes of Jackson 3. */
+    @Test
+    void codecAsABeanFailsWithoutJackson3AsTroubleshootingSays() throws IOException {
+        URL library = Codec.class.getProtectionDomain().getCodeSource().getLocation();
+        try (URLClassLoader withoutJackson = new URLClassLoader(new URL[] {library}, null)) {
+            assertThatThrownBy(
+                            () -> ReflectionUtils.getDeclaredMethods(withoutJackson.loadClass(Codec.class.getName())))
+                    .hasStackTraceContaining("NoClassDefFoundError: tools/jackson/");
+        }
+        assertThat(Path.of("../docs/reference/troubleshooting.md"))
+                .content()
+                .contains("NoClassDefFoundError: tools/jackson/");
+    }
+
+    @Test
+    void viewEmitsAnotherOrderOfAListButNotOfAMap() {
+        Topic<String, String> orders = texts("orders").get(0);
+        orders.put("k", "a,b").block();
+        View<String, List<String>> lists = orders.view().mapValues((key, text) -> List.of(text.split(",", -1)));
+        List<?> ofLists = elementsOf(lists.states());
+        List<?> ofMaps = elementsOf(lists.mapValues((key, list) -> list.stream()
+                        .collect(Collectors.toMap(name -> name, String::length, Integer::sum, LinkedHashMap::new)))
+                .states());
+
+        orders.put("k", "b,a").block();
+        pass(Duration.ofSeconds(1));
+
+        assertThat(ofLists).hasSize(2);
+        assertThat(ofMaps).hasSize(1);
     }
 }
