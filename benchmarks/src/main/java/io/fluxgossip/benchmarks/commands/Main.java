@@ -80,7 +80,7 @@ import picocli.CommandLine.TypeConversionException;
         scope = ScopeType.INHERIT)
 public final class Main {
 
-    private static final List<String> IN_PROCESSES = List.of("flux", "jgroups tuned", "hazelcast tuned");
+    private static final List<String> IN_PROCESSES = List.of("flux", "jgroups tuned", "hazelcast tuned", "redis");
 
     public static void main(String[] args) {
         System.setProperty("slf4j.internal.verbosity", "ERROR");
@@ -140,8 +140,7 @@ public final class Main {
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
                 case SITUATIONS -> {
-                    ProcessRuns runs =
-                            new ProcessRuns(libraries(IN_PROCESSES, Library::spansProcesses, out), count, 1, progress);
+                    ProcessRuns runs = new ProcessRuns(inProcesses(IN_PROCESSES, out), count, 1, progress);
                     out.write(
                             section,
                             arguments,
@@ -149,7 +148,10 @@ public final class Main {
                                     runs.measure(Kind.OF_SITUATIONS, List.of(3)).get(0)));
                 }
                 case BURSTS ->
-                    out.write(section, arguments, EdgeTables.bursts(new EdgeJvms(count, jvm(), progress).measure()));
+                    out.write(
+                            section,
+                            arguments,
+                            EdgeTables.bursts(new EdgeJvms(count, jvm(), progress).measureBursts()));
                 case TRAFFIC -> out.write(section, arguments, traffic(quick, count, progress));
                 case MEMORY -> {
                     String heap = JmhTables.heap(new JmhRuns(JmhRuns.Size.QUICK, List.of(), progress).measure());
@@ -171,7 +173,7 @@ public final class Main {
     @Command(
             description =
                     "Measure the delay from a write to the last subscriber with one process per node, in turn with"
-                            + " JGroups and Hazelcast: at 500 to 100,000 updates a second, in bursts, in new processes,"
+                            + " JGroups, Hazelcast and Redis: at 500 to 100,000 updates a second, in bursts, in new processes,"
                             + " and for events. Writes the load curve of the first size as a picture next to the page."
                             + " Takes about 10 minutes.")
     void processes(
@@ -192,13 +194,13 @@ public final class Main {
                             names = "--peer",
                             paramLabel = "<peer>",
                             description = "Library to measure, such as jgroups; can be repeated (default: flux,"
-                                    + " 'jgroups tuned' and 'hazelcast tuned').")
+                                    + " 'jgroups tuned', 'hazelcast tuned' and redis, if redis-server is installed).")
                     @Nullable
                     List<String> peers,
             @Mixin Output out)
             throws IOException {
         out.require(turns >= 1, "--turns must be at least 1, was " + turns);
-        List<Library> libraries = libraries(peers == null ? IN_PROCESSES : peers, Library::spansProcesses, out);
+        List<Library> libraries = inProcesses(peers == null ? IN_PROCESSES : peers, out);
         List<ProcessRuns.Result> results =
                 new ProcessRuns(libraries, turns, 1, out.start()).measure(Kind.OF_SPEED, sizes(nodes, out));
         String picture = "";
@@ -363,8 +365,10 @@ public final class Main {
     }
 
     @Command(name = "edge-trial", hidden = true, description = "Measure edge in this JVM, and print the medians.")
-    void edgeTrial() throws Exception {
-        EdgeJvms.print(new EdgeRuns(EdgeRuns.Size.FULL, System.err::println).measure(), System.out::println);
+    void edgeTrial(@Option(names = "--bursts", description = "Measure only what report shows.") boolean bursts)
+            throws Exception {
+        EdgeRuns runs = new EdgeRuns(EdgeRuns.Size.FULL, System.err::println);
+        EdgeJvms.print(bursts ? runs.measureBursts() : runs.measure(), System.out::println);
     }
 
     @Command(description = "Measure time and allocations of single operations with JMH, and the heap per entry.")
@@ -546,5 +550,12 @@ public final class Main {
         names.forEach(name ->
                 out.require(valid.contains(name), "--peer: there is no library '" + name + "'; choose from " + valid));
         return names.stream().distinct().map(Library::named).toList();
+    }
+
+    /** Returns the libraries with these names, without Redis if its server is not installed. */
+    private static List<Library> inProcesses(List<String> names, Output out) {
+        return libraries(names, library -> library.spansProcesses() || library.isRedis(), out).stream()
+                .filter(library -> !library.isRedis() || Library.redisVersion().isPresent())
+                .toList();
     }
 }

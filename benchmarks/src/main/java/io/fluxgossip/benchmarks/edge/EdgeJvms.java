@@ -36,9 +36,18 @@ public final class EdgeJvms {
 
     /** Returns the medians of each JVM as one turn. */
     public EdgeRuns.Result measure() throws IOException {
+        return measure(List.of("edge-trial"));
+    }
+
+    /** Works like {@link #measure()} for {@link EdgeRuns#measureBursts}. */
+    public EdgeRuns.Result measureBursts() throws IOException {
+        return measure(List.of("edge-trial", "--bursts"));
+    }
+
+    private EdgeRuns.Result measure(List<String> command) throws IOException {
         for (int number = 1; number <= count; number++) {
             progress.accept("edge: JVM " + number + "/" + count);
-            if (!jvm.run(List.of("edge-trial"), TIMEOUT, this::read)) {
+            if (!jvm.run(command, TIMEOUT, this::read)) {
                 throw new IOException("JVM " + number + " of edge failed or exceeded " + TIMEOUT.toSeconds() + " s");
             }
         }
@@ -53,7 +62,7 @@ public final class EdgeJvms {
     }
 
     private static void print(Load load, Slices slices, Consumer<String> lines) {
-        for (Contender contender : Contender.values()) {
+        for (Contender contender : slices.seconds().keySet()) {
             lines.accept(contender + " " + slices.median(contender) + " " + load.updates() + " " + load.keys() + " "
                     + load.valueBytes());
         }

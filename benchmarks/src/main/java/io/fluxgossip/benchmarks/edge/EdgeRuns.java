@@ -50,17 +50,29 @@ public final class EdgeRuns {
                 new Load(large, Math.min(HOT_KEYS, large / 2), 1_024));
     }
 
-    public Result measure() throws TimeoutException {
+    /** Measures only the bursts, and leaves out plain TCP. */
+    public Result measureBursts() throws TimeoutException {
+        try (EdgeTrial trial = new EdgeTrial(/* withTcp= */ false)) {
+            return new Result(bursts(trial), Slices.none(), List.of());
+        }
+    }
+
+    private Map<Load, Slices> bursts(EdgeTrial trial) throws TimeoutException {
+        progress.accept("edge: warming up");
+        for (Load load : loads()) {
+            trial.warmUp(load, size.turns());
+        }
         Map<Load, Slices> bursts = new LinkedHashMap<>();
-        try (EdgeTrial trial = new EdgeTrial()) {
-            progress.accept("edge: warming up");
-            for (Load load : loads()) {
-                trial.warmUp(load, size.turns());
-            }
-            for (Load load : loads()) {
-                progress.accept("edge: " + load);
-                bursts.put(load, trial.bursts(load, size.turns()));
-            }
+        for (Load load : loads()) {
+            progress.accept("edge: " + load);
+            bursts.put(load, trial.bursts(load, size.turns()));
+        }
+        return bursts;
+    }
+
+    public Result measure() throws TimeoutException {
+        try (EdgeTrial trial = new EdgeTrial(/* withTcp= */ true)) {
+            Map<Load, Slices> bursts = bursts(trial);
             progress.accept("edge: one at a time");
             Slices singles = trial.singles(ONE, size.singles());
             progress.accept("edge: handshakes");

@@ -36,14 +36,16 @@ public final class EdgeTrial implements AutoCloseable {
     private final Calibration calibration = new Calibration();
     private final Handshakes handshakes;
 
-    EdgeTrial() throws TimeoutException {
+    EdgeTrial(boolean withTcp) throws TimeoutException {
         Certificates certificates = new Certificates();
         NodesWay encrypted = new NodesWay((name, node) -> node.tls(certificates.tls(name)));
         handshakes = new Handshakes(encrypted.address(), certificates);
         ways.put(Contender.NODES, new NodesWay((name, node) -> node));
         ways.put(Contender.TLS, encrypted);
         ways.put(Contender.RSOCKET, new RSocketWay());
-        ways.put(Contender.TCP, new TcpWay());
+        if (withTcp) {
+            ways.put(Contender.TCP, new TcpWay());
+        }
         for (int i = 0; i < 1_000; i++) {
             calibration.nanos();
         }
@@ -123,6 +125,7 @@ public final class EdgeTrial implements AutoCloseable {
 
     private Slices turns(int turns, Slice slice) throws TimeoutException {
         Slices kept = Slices.none();
+        ways.keySet().forEach(contender -> kept.seconds().put(contender, new ArrayList<>()));
         for (int tried = 0; kept.turns() < turns && tried < 3 * turns; tried++) {
             Map<Contender, Double> turn = new EnumMap<>(Contender.class);
             boolean slow = calibration.isSlow(calibration.nanos());
@@ -143,8 +146,8 @@ public final class EdgeTrial implements AutoCloseable {
     }
 
     /** Rotates the order, so that each contender is first equally often. */
-    private static List<Contender> inTurn(int turn) {
-        List<Contender> order = new ArrayList<>(List.of(Contender.values()));
+    private List<Contender> inTurn(int turn) {
+        List<Contender> order = new ArrayList<>(ways.keySet());
         Collections.rotate(order, turn);
         return order;
     }

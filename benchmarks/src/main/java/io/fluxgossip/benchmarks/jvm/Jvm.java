@@ -65,13 +65,19 @@ public record Jvm(Class<?> main, String heap, String classPath) {
 
     /** Starts a JVM that shares the loopback interface of this process. */
     public Process start(List<String> arguments) throws IOException {
-        return start(List.of(), arguments);
+        return startWith(List.of(), arguments);
     }
 
-    private Process start(List<String> prefix, List<String> arguments) throws IOException {
+    /** Works like {@link #start(List)}, with further options of the JVM. */
+    public Process startWith(List<String> options, List<String> arguments) throws IOException {
+        return start(List.of(), options, arguments);
+    }
+
+    private Process start(List<String> prefix, List<String> options, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of(ProcessHandle.current().info().command().orElse("java"), "-Xmx" + heap));
         command.addAll(OPTIONS);
+        command.addAll(options);
         command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(arguments);
         return new ProcessBuilder(command)
@@ -81,7 +87,7 @@ public record Jvm(Class<?> main, String heap, String classPath) {
 
     /** Runs a JVM with its own loopback interface where possible; see {@link #succeeds}. */
     public boolean run(List<String> arguments, Duration timeout, Consumer<String> lines) throws IOException {
-        return succeeds(start(ISOLATES_NETWORK ? NAMESPACE : List.of(), arguments), timeout, lines);
+        return succeeds(start(ISOLATES_NETWORK ? NAMESPACE : List.of(), List.of(), arguments), timeout, lines);
     }
 
     /** Runs a JVM and returns the {@linkplain FigureLine figures} that it has printed, even if it has failed later. */

@@ -17,10 +17,13 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
@@ -85,6 +88,41 @@ final class FluxNode implements Node {
     @Override
     public void onConverged(Consumer<Reader> subscriber) {
         node.topic(spec).converged().subscribe(state -> subscriber.accept(state.entries()::get));
+    }
+
+    /** A value of 116 B of JSON. */
+    record Quote(String text, String currency, long bid, long ask) {}
+
+    @Override
+    public State jsonState(boolean keepsDecoded) {
+        Topic<String, Quote> topic = node.topic(TopicSpec.of(NAME, Codec.utf8(), Codec.json(Quote.class)));
+        Function<String, @Nullable Quote> quotes =
+                keepsDecoded ? topic.view().keep().blockOptional(TIMEOUT).orElseThrow()::get : topic::get;
+        return new State() {
+            @Override
+            public void put(String key, String value) {
+                topic.put(key, new Quote(value, "EUR", 10_250, 10_260)).subscribe();
+            }
+
+            @Override
+            public Reader reader() {
+                return key -> Objects.requireNonNull(quotes.apply(key), key).text();
+            }
+
+            @Override
+            public int size() {
+                return topic.size();
+            }
+
+            @Override
+            public void subscribe(Consumer<String> subscriber) {
+                topic.changes().subscribe(change -> {
+                    if (change instanceof Change.Put<String, Quote> put) {
+                        subscriber.accept(put.value().text());
+                    }
+                });
+            }
+        };
     }
 
     private State state(boolean waitsForAll) {

@@ -3,6 +3,9 @@ package io.fluxgossip.benchmarks.libraries;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -126,7 +129,21 @@ public record Library(
         };
     }
 
-    /** Returns whether nodes in separate processes are measured. That needs a transfer of state and a change feed. */
+    public boolean isRedis() {
+        return name.equals("redis");
+    }
+
+    /** Returns the version of {@code redis-server}; empty if it is not installed. */
+    public static Optional<String> redisVersion() {
+        try (BufferedReader out =
+                new ProcessBuilder("redis-server", "--version").start().inputReader(StandardCharsets.UTF_8)) {
+            return out.lines().findFirst().map(line -> line.replaceAll(".* v=(\\S+).*", "$1"));
+        } catch (IOException notInstalled) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a node in another process receives the state and its changes. */
     public boolean spansProcesses() {
         return isFlux() || name.startsWith("jgroups") || name.startsWith("hazelcast");
     }

@@ -25,6 +25,21 @@ public interface Node {
     /** Opens the topic of events, and passes each event that reaches this node to the subscriber. */
     Events events(Consumer<String> subscriber) throws Exception;
 
+    /** Opens the map with a feed of its changes, for a library in which that takes further commands. */
+    default State stateWithChanges() throws Exception {
+        return state();
+    }
+
+    /** Opens a map of JSON records. Its reader decodes each record, or else reads a map that keeps them decoded. */
+    default State jsonState(boolean keepsDecoded) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns a reader that asks the server for each value. */
+    default Reader remoteReader() {
+        throw new UnsupportedOperationException();
+    }
+
     /** Opens a map whose {@code put} returns when all members hold the value. */
     default State confirmedState() throws Exception {
         throw new UnsupportedOperationException();
@@ -72,7 +87,7 @@ public interface Node {
     /** The replicated map of one node. */
     interface State {
 
-        /** Writes one value. Hazelcast and Redis wait for the result; the other libraries do not. */
+        /** Writes one value. Only Hazelcast, and Redis without a feed of changes, wait for the result. */
         void put(String key, String value) throws Exception;
 
         /** Writes each entry in order, as fast as the library allows one writer. */

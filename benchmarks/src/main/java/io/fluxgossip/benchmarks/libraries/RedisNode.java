@@ -60,13 +60,38 @@ final class RedisNode implements Node {
 
     @Override
     public State state() {
-        CachedState state = new CachedState();
+        return tracking(new CachedState());
+    }
+
+    /** Each write is a {@code SET} and a {@code PUBLISH}. Lettuce pipelines them, since no reply is awaited. */
+    @Override
+    public State stateWithChanges() {
+        return tracking(new CachedState() {
+            @Override
+            public void put(String key, String value) {
+                RedisFuture<String> unusedReply = connection.async().set(key, value);
+                RedisFuture<Long> unusedCount = connection.async().publish(NAME, value);
+            }
+
+            @Override
+            public void subscribe(Consumer<String> subscriber) {
+                events(subscriber);
+            }
+        });
+    }
+
+    @Override
+    public Reader remoteReader() {
+        return connection.sync()::get;
+    }
+
+    private State tracking(CachedState state) {
         connection.addListener(state::invalidate);
         connection.sync().clientTracking(TrackingArgs.Builder.enabled());
         return state;
     }
 
-    private final class CachedState implements State {
+    private class CachedState implements State {
         private final Map<String, String> cache = new HashMap<>();
         private long invalidations;
 

@@ -15,6 +15,9 @@ public record Figure(String label, boolean isRate) {
     /** 99th percentile of the delays of {@link #MEDIAN}. */
     public static final Figure P99 = new Figure("99 %, ms", false);
 
+    /** Median delay of events under load. State has the whole {@link LoadCurve}. */
+    public static final Figure BUSY_MEDIAN = new Figure("median at 20,000/s, ms", false);
+
     /** CPU time of all processes per update, at 500 updates a second. */
     public static final Figure CPU = new Figure("CPU, ms/update", false);
 
@@ -50,7 +53,19 @@ public record Figure(String label, boolean isRate) {
 
     /** The figures by which libraries are ranked. */
     public static final List<Figure> COMPARED = List.of(
-            MEDIAN, P99, CPU, BURST, PARALLEL_BURST, MEMORY, WRITTEN, HEALTHY_DELAY, BYTES, JOIN_TIME, HEAP, READ);
+            MEDIAN,
+            P99,
+            BUSY_MEDIAN,
+            CPU,
+            BURST,
+            PARALLEL_BURST,
+            MEMORY,
+            WRITTEN,
+            HEALTHY_DELAY,
+            BYTES,
+            JOIN_TIME,
+            HEAP,
+            READ);
 
     /** Returns the figure of one point of the {@link LoadCurve}. */
     public static Figure medianAt(int load) {

@@ -25,8 +25,18 @@ public enum Kind {
     TLS("Mutual TLS"),
     /** A new process that joins one with a full map. */
     JOIN("Join with 100,000 keys"),
-    /** Reads of single keys from the local replica. */
+    /** Reads of single keys from the local replica, or from the client-side cache of Redis. */
     READS("Read of one key"),
+    /** Reads that ask a server. */
+    REMOTE_READS("`GET` without a cache"),
+    /** Reads that decode a record. */
+    JSON_READS("`get` of a JSON value"),
+    /** Reads of records that are kept decoded. */
+    LIVE_MAP_READS("`LiveMap.get` of a JSON value"),
+    /** A new process that joins one with an empty map. */
+    START("Start"),
+    /** A {@link #START} with the classes that a training run has archived. */
+    ARCHIVED_START("Start with a class archive"),
     /** The writes of {@link #CONFIRMED}, at 20 a second. */
     RARELY_CONFIRMED("`heldBy` all, 20 writes/s"),
     /** Updates of a map at 20 a second. A delay ends when the writer receives a converged state with the update. */
@@ -48,23 +58,25 @@ public enum Kind {
     int nodes(int usual) {
         return switch (this) {
             case EIGHT_NODES -> 8;
-            case JOIN, READS -> 2;
+            case JOIN, READS, REMOTE_READS, JSON_READS, LIVE_MAP_READS, START, ARCHIVED_START -> 2;
             default -> usual;
         };
     }
 
     /** Returns whether each turn needs new processes. */
     boolean startsAfresh() {
-        return this == FIRST_UPDATES || this == JOIN;
+        return this == FIRST_UPDATES || this == JOIN || this == START || this == ARCHIVED_START;
     }
 
     boolean isOfferedBy(Library library) {
         return switch (this) {
-            case STATE, FIRST_UPDATES, EVENTS, STALL, EIGHT_NODES, JOIN, READS -> true;
+            case STATE, EVENTS, READS -> true;
+            case FIRST_UPDATES, STALL, EIGHT_NODES, JOIN -> !library.isRedis();
+            case REMOTE_READS -> library.isRedis();
             case TLS -> library.starterWithTls().isPresent();
-            case CONFIRMED, RARELY_CONFIRMED ->
+            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START ->
                 library.isFlux() || library.name().startsWith("jgroups");
-            case COUNTERS, CONVERGED -> library.isFlux();
+            case COUNTERS, CONVERGED, JSON_READS, LIVE_MAP_READS -> library.isFlux();
         };
     }
 }

@@ -39,6 +39,9 @@ final class Member {
     static final String HEAP = "heap";
     static final String READ = "read";
 
+    /** Reads each key once, for reads that take a round trip. */
+    static final String READ_ONCE = "read once";
+
     /** Number of keys that a node of {@link Kind#JOIN} fetches. */
     private static final int KEYS_OF_JOIN = 100_000;
 
@@ -66,11 +69,13 @@ final class Member {
             }
         };
         writer = switch (kind) {
-            case STATE, FIRST_UPDATES, STALL, EIGHT_NODES, TLS, READS -> {
-                Node.State state = node.state();
-                state.subscribe(value -> onArrived.accept(numberOf(value)));
-                reader = state.reader();
-                yield state::put;
+            case STATE, FIRST_UPDATES, STALL, EIGHT_NODES, TLS, READS, START, ARCHIVED_START ->
+                watching(node.stateWithChanges(), onArrived);
+            case JSON_READS, LIVE_MAP_READS -> watching(node.jsonState(kind == Kind.LIVE_MAP_READS), onArrived);
+            case REMOTE_READS -> {
+                Writer ofState = watching(node.stateWithChanges(), onArrived);
+                reader = node.remoteReader();
+                yield ofState;
             }
             case JOIN -> filled(node.state(), number == 0);
             case EVENTS -> {
@@ -88,6 +93,12 @@ final class Member {
             case CONVERGED -> number == 0 ? converging(node, onConfirmed) : node.state()::put;
         };
         node.awaitReady();
+    }
+
+    private Writer watching(Node.State state, IntConsumer onArrived) {
+        state.subscribe(value -> onArrived.accept(numberOf(value)));
+        reader = state.reader();
+        return state::put;
     }
 
     private static int numberOf(String value) {
@@ -111,13 +122,13 @@ final class Member {
         return state::put;
     }
 
-    /** Reads all keys a hundred times, in an order that is not that of their writes. */
-    private long readNanos() {
+    /** Reads all keys in each round, in an order that is not that of their writes. */
+    private long readNanos(int rounds) {
         List<String> keys = IntStream.range(0, Step.KEYS)
                 .mapToObj(index -> keyOf(31 * index))
                 .toList();
         long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < rounds; round++) {
             for (String key : keys) {
                 Objects.requireNonNull(reader.get(key), key);
             }
@@ -170,6 +181,7 @@ final class Member {
         } catch (Exception failure) {
             System.out.println(failure);
         } finally {
+            ProcessHandle.current().children().forEach(ProcessHandle::destroy);
             // The threads of a library would keep the process alive.
             Runtime.getRuntime().halt(0);
         }
@@ -180,7 +192,8 @@ final class Member {
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             long answer = switch (line) {
                 case HEAP -> Heap.reachableBytes();
-                case READ -> readNanos();
+                case READ -> readNanos(100);
+                case READ_ONCE -> readNanos(1);
                 default ->
                     write(Stream.of(line.split(" ", -1))
                             .mapToInt(Integer::parseInt)

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A cluster of one library, with a {@link Member} process per node. The first process writes. Methods throw an {@link
@@ -66,6 +67,9 @@ final class ProcessTrial implements AutoCloseable {
     private int next = Member.FIRST_UPDATE;
     private int lost;
 
+    /** The processes that the first node has started. Their CPU time counts too. */
+    private List<ProcessHandle> servers = List.of();
+
     /** Time that the last process has needed to join. */
     private long joinNanos;
 
@@ -90,13 +94,7 @@ final class ProcessTrial implements AutoCloseable {
 
     /** Starts the processes, and warms them up unless their first updates are to be measured. */
     void start(Library library) throws IOException {
-        String port = String.valueOf(Ports.free());
-        for (int number = 0; number < nodes; number++) {
-            List<String> arguments =
-                    List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
-            processes.add(new Jvm(Member.class, "512m").start(arguments));
-            joinNanos = answerOf(processes.get(number));
-        }
+        startProcesses(library, kind == Kind.ARCHIVED_START ? train(library) : List.of());
         awaitIdle();
         if (kind == Kind.RARELY_CONFIRMED || kind == Kind.CONVERGED) {
             // At a higher rate, only one of the two would run its code for each write.
@@ -116,6 +114,38 @@ final class ProcessTrial implements AutoCloseable {
         }
     }
 
+    private void startProcesses(Library library, List<String> optionsOfLast) throws IOException {
+        String port = String.valueOf(Ports.free());
+        for (int number = 0; number < nodes; number++) {
+            if (kind == Kind.START || kind == Kind.ARCHIVED_START) {
+                awaitIdle();
+            }
+            List<String> arguments =
+                    List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
+            processes.add(new Jvm(Member.class, "512m")
+                    .startWith(number == nodes - 1 ? optionsOfLast : List.of(), arguments));
+            joinNanos = answerOf(processes.get(number));
+        }
+        servers = processes.get(0).children().toList();
+    }
+
+    /** Writes a class archive in a cluster of its own, and returns the options that use it. */
+    private List<String> train(Library library) throws IOException {
+        try (ProcessTrial training = new ProcessTrial(Kind.START, nodes, shortening)) {
+            training.startProcesses(library, List.of("-XX:ArchiveClassesAtExit=" + archive()));
+            Process trained = training.processes.get(nodes - 1);
+            trained.getOutputStream().close();
+            if (!Jvm.succeeds(trained, ANSWER_TIMEOUT, line -> {}) || !archive().exists()) {
+                throw new UncheckedIOException(new IOException("the training run has written no class archive"));
+            }
+        }
+        return List.of("-Xshare:on", "-XX:SharedArchiveFile=" + archive());
+    }
+
+    private File archive() {
+        return new File(System.getProperty("java.io.tmpdir"), file.getFileName() + ".jsa");
+    }
+
     /** Measures one turn. */
     Map<Figure, Double> measure() {
         lost = 0;
@@ -132,7 +162,9 @@ final class ProcessTrial implements AutoCloseable {
                                 run(Step.burst(8)).perSecond());
                     case JOIN ->
                         Map.of(Figure.JOIN_TIME, joinNanos / 1e9, Figure.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
-                    case READS -> measureReads();
+                    case START, ARCHIVED_START -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
+                    case READS, JSON_READS, LIVE_MAP_READS -> measureReads();
+                    case REMOTE_READS -> measureRemoteReads();
                     case RARELY_CONFIRMED, CONVERGED -> {
                         Spread millis = run(new Step(100, 20, 1)).millis();
                         yield Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
@@ -199,6 +231,15 @@ final class ProcessTrial implements AutoCloseable {
         return Map.of(Figure.READ, ask(nodes - 1, Member.READ) / 1e6);
     }
 
+    /** Counts all processes, since the client's event loop and the server do most of the work. */
+    private Map<Figure, Double> measureRemoteReads() {
+        write(new Step(Step.KEYS, 2_000 * shortening, 1));
+        IntStream.range(0, 3).forEach(warmUp -> ask(nodes - 1, Member.READ_ONCE));
+        double before = cpuMillis() - compilerMillis();
+        ask(nodes - 1, Member.READ_ONCE);
+        return Map.of(Figure.READ, (cpuMillis() - compilerMillis() - before) * 1e6 / Step.KEYS);
+    }
+
     private Map<Figure, Double> measureSpeed() {
         int lowest = LoadCurve.LOADS.get(0);
         Deliveries light = run(kind == Kind.FIRST_UPDATES ? new Step(500, 100, 1) : Step.load(lowest));
@@ -213,6 +254,11 @@ final class ProcessTrial implements AutoCloseable {
             if (kind == Kind.STATE) {
                 figures.putAll(LoadCurve.measure(
                         load -> (load == lowest ? light : run(Step.load(load))).offeredMedianMillis()));
+            }
+            if (kind == Kind.EVENTS) {
+                figures.put(
+                        Figure.BUSY_MEDIAN,
+                        Math.min(run(Step.load(20_000)).offeredMedianMillis(), LoadCurve.OVERLOADED_MILLIS));
             }
             if (kind == Kind.STATE || kind == Kind.EVENTS) {
                 figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
@@ -290,7 +336,7 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     private double cpuMillis() {
-        return processes.stream()
+        return Stream.concat(processes.stream().map(Process::toHandle), servers.stream())
                 .mapToDouble(process -> process.info()
                         .totalCpuDuration()
                         .map(time -> time.toNanos() / 1e6)
@@ -355,6 +401,8 @@ final class ProcessTrial implements AutoCloseable {
 
     @Override
     public void close() {
+        processes.stream().flatMap(Process::children).forEach(ProcessHandle::destroyForcibly);
+        boolean unusedArchive = archive().delete();
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         // Windows cannot delete a mapped file.
         boolean unused = file.toFile().delete();

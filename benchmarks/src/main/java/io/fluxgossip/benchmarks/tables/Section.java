@@ -2,6 +2,7 @@ package io.fluxgossip.benchmarks.tables;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -45,6 +46,10 @@ public enum Section {
         String software = Stream.of(libraries.split(",", -1))
                 .map(name -> name + " " + versions.getProperty(name))
                 .collect(Collectors.joining(", "));
+        if (tables.contains("`redis`")) {
+            software += ", Redis " + Library.redisVersion().orElse("(unknown)") + ", Lettuce "
+                    + versions.getProperty("Lettuce");
+        }
         return heading + "\n" + tables + "\n`java -jar benchmarks/target/benchmarks.jar " + arguments + "` on "
                 + machine + "; " + software + ".\n";
     }

@@ -2,6 +2,7 @@ package io.fluxgossip.benchmarks.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
@@ -122,10 +123,10 @@ class ProcessTrialTest {
     @ParameterizedTest
     @CsvSource({
         "flux, STATE, 12",
-        "flux, EVENTS, 6",
+        "flux, EVENTS, 7",
         "flux, FIRST_UPDATES, 4",
         "jgroups tuned, STATE, 12",
-        "jgroups tuned, EVENTS, 6"
+        "jgroups tuned, EVENTS, 7"
     })
     @Tag("long")
     void allUpdatesReachTheSubscriberOfAnotherProcess(String library, Kind kind, int count) throws IOException {
@@ -144,6 +145,12 @@ class ProcessTrialTest {
         "flux, TLS",
         "flux, JOIN",
         "flux, READS",
+        "flux, JSON_READS",
+        "flux, LIVE_MAP_READS",
+        "flux, START",
+        "redis, EVENTS",
+        "redis, READS",
+        "redis, REMOTE_READS",
         "flux, CONVERGED",
         "jgroups tuned, TLS",
         "jgroups tuned, JOIN"
@@ -151,6 +158,7 @@ class ProcessTrialTest {
     @Tag("long")
     @DisabledOnOs(OS.WINDOWS)
     void situationYieldsItsFiguresAndLosesNoUpdate(String library, Kind kind) throws IOException {
+        assumeTrue(!library.equals("redis") || Library.redisVersion().isPresent(), "needs redis-server");
         try (ProcessTrial trial = new ProcessTrial(kind, kind.nodes(3), 20)) {
             trial.start(Library.named(library));
             Map<Figure, Double> figures = new HashMap<>(trial.measure());

@@ -163,8 +163,13 @@ class NodeSettingsPagesTest {
     void nodeOutsideSpringStartsAndHandsItsWritesOver() {
         GossipNode first = startFirst();
         Address seed = first.address();
+        String host = "127.0.0.1";
+        int port = 0;
         // docs begin
-        GossipNode node = RSocketGossip.cluster("shop").seeds(Seeds.fixed(seed)).startNow(ofSeconds(10));
+        GossipNode node = RSocketGossip.cluster("shop")
+                .bind(host, port)
+                .seeds(Seeds.fixed(seed))
+                .startNow(ofSeconds(10));
         // docs end
         started.add(node);
         node.topic(FLAGS).put("search", "on").block(LIMIT);
@@ -255,6 +260,25 @@ class NodeSettingsPagesTest {
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(ofMillis(1_900));
         } finally {
             proxy.disposeNow(LIMIT);
+        }
+    }
+
+    @Test
+    void trainingRunFormsAClusterOfItsOwn() {
+        TopicSpec<String, String> spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
+        try (LogLines lines = LogLines.ofAllLevels()) {
+            RSocketGossip training = RSocketGossip.cluster("training"); // Loopback only, without seeds or a store.
+            try (GossipNode first = training.name("a").startNow(ofSeconds(10));
+                    GossipNode second = training.name("b")
+                            .seeds(Seeds.fixed(first.address()))
+                            .startNow(ofSeconds(10))) {
+                first.topic(spec)
+                        .put("key", "value")
+                        .flatMap(second.topic(spec)::await)
+                        .block(ofSeconds(10));
+            }
+            assertThat(lines.countAtAnyLevel("of cluster training is listening on 127.0.0.1:"))
+                    .isEqualTo(2);
         }
     }
 }
