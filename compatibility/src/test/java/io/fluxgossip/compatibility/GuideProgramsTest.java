@@ -27,7 +27,8 @@ class GuideProgramsTest {
                 "converged-state",
                 "singleton",
                 "counters",
-                "stale-prices"
+                "stale-prices",
+                "from-redis"
             })
     void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
         String page = Files.readString(Build.ROOT.resolve("docs/guide/" + name + ".md"));

@@ -4,8 +4,8 @@ import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
- * Allows BlockHound to wait for locks of Netty and Reactor that are held only briefly and are missing from those
- * libraries' own integrations.
+ * Allows BlockHound to wait for locks of Netty, Reactor and Jackson that are held only briefly and are missing from
+ * those libraries' own integrations.
  *
  * <p>If BlockHound throws during a wait for a lock, the waiter stays queued and the lock may never be acquired again.
  * One false alarm could therefore end a connection, or stop the timers of all nodes in this JVM.
@@ -20,5 +20,8 @@ public final class ShortLocks implements BlockHoundIntegration {
         builder.allowBlockingCallsInside("reactor.core.scheduler.PeriodicWorkerTask", "dispose");
         // Netty 4.1 reads the random device for the ids of DNS queries.
         builder.allowBlockingCallsInside("io.netty.resolver.dns.DnsQueryIdSpace$DnsQueryIdRange", "pushId");
+        // Two threads may read the first values of a type at the same moment.
+        builder.allowBlockingCallsInside(
+                "tools.jackson.databind.deser.DeserializerCache", "_createAndCacheValueDeserializer");
     }
 }

@@ -40,7 +40,15 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class GuideShopTest {
 
     private static final List<String> PAGES = List.of(
-            "shop", "presence", "flags", "caches", "discovery", "testing", "rename-a-field", "move-to-a-new-topic");
+            "shop",
+            "presence",
+            "chat",
+            "flags",
+            "caches",
+            "discovery",
+            "testing",
+            "rename-a-field",
+            "move-to-a-new-topic");
     private static final Pattern BLOCK = Pattern.compile("```(java|yaml|console)\n(.*?)```", Pattern.DOTALL);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String CLASS_PATH = System.getProperty("java.class.path");

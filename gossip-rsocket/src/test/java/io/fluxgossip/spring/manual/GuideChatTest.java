@@ -1,0 +1,261 @@
+package io.fluxgossip.spring.manual;
+
+import static io.fluxgossip.spring.Applications.LIMIT;
+import static io.fluxgossip.spring.cloud.DiscoveryTest.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.spring.Applications;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.http.client.ReactorResourceFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Compiles the chat of the guide from its page, and uses it with WebSocket clients on two instances. */
+@Tag("slow")
+class GuideChatTest {
+
+    private final URLClassLoader page;
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<ConfigurableApplicationContext> running = new ArrayList<>();
+    private final List<Client> clients = new ArrayList<>();
+
+    GuideChatTest(@TempDir Path folder) throws IOException {
+        String code = Files.readString(Path.of("../docs/guide/chat.md")).split("```(java)?\n", -1)[1];
+        Path source = Files.writeString(folder.resolve("Chat.java"), code);
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        String[] arguments = {"-parameters", "-proc:none", "-d", folder.toString(), source.toString()};
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments))
+                .as(errors.toString(StandardCharsets.UTF_8))
+                .isZero();
+        page = new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
+    }
+
+    /** Gives each instance event loops of its own, since it closes them. */
+    @Configuration(proxyBeanMethods = false)
+    static class OwnEventLoops {
+        @Bean
+        ReactorResourceFactory loops() {
+            ReactorResourceFactory own = new ReactorResourceFactory();
+            own.setUseGlobalResources(false);
+            own.setShutdownQuietPeriod(Duration.ZERO);
+            return own;
+        }
+    }
+
+    /** A connection to a room. */
+    private final class Client implements WebSocket.Listener {
+        private final Queue<String> texts = new ConcurrentLinkedQueue<>();
+        private final StringBuilder frame = new StringBuilder();
+        private final CompletableFuture<Integer> closed = new CompletableFuture<>();
+        private final WebSocket socket;
+        private volatile List<String> online = List.of();
+        private volatile boolean isStalled;
+
+        Client(ApplicationContext instance, String roomAndUser) {
+            URI address = URI.create("ws://127.0.0.1:"
+                    + instance.getEnvironment().getProperty("local.server.port") + "/chat/" + roomAndUser);
+            socket = http.newWebSocketBuilder()
+                    .connectTimeout(LIMIT)
+                    .buildAsync(address, this)
+                    .join();
+            clients.add(this);
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean isLast) {
+            frame.append(part);
+            if (isLast) {
+                JsonNode json = JsonMapper.shared().readTree(frame.toString());
+                frame.setLength(0);
+                if (json.has("online")) {
+                    online = json.get("online")
+                            .valueStream()
+                            .map(JsonNode::asString)
+                            .toList();
+                } else {
+                    texts.add(json.get("text").asString().strip());
+                }
+            }
+            if (!isStalled) {
+                from.request(1);
+            }
+            return null;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+            closed.complete(status);
+            return null;
+        }
+
+        void send(String text) {
+            assertThat(socket.sendText(text, true)).succeedsWithin(LIMIT);
+        }
+
+        void expectOnline(String... users) {
+            assertThatCode(() -> await("the users", () -> online.equals(List.of(users))))
+                    .as(() -> "online are " + online)
+                    .doesNotThrowAnyException();
+        }
+
+        void expect(List<String> all) {
+            await(all.size() + " messages", () -> texts.size() >= all.size());
+            assertThat(List.copyOf(texts)).isEqualTo(all);
+        }
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        clients.forEach(client -> client.socket.abort());
+        running.forEach(ConfigurableApplicationContext::close);
+        page.close();
+    }
+
+    private ConfigurableApplicationContext start(GossipNode... seeds) throws ClassNotFoundException {
+        ConfigurableApplicationContext instance = new SpringApplicationBuilder(
+                        new DefaultResourceLoader(page),
+                        Applications.Everything.class,
+                        OwnEventLoops.class,
+                        page.loadClass("shop.ChatSetup"),
+                        page.loadClass("shop.Chat"))
+                .web(WebApplicationType.REACTIVE)
+                .registerShutdownHook(false)
+                .properties(
+                        "spring.application.name=shop",
+                        "spring.main.banner-mode=off",
+                        "server.port=0",
+                        "server.address=127.0.0.1",
+                        "fluxgossip.strict=true",
+                        "fluxgossip.discovery=false",
+                        "fluxgossip.seeds="
+                                + Stream.of(seeds)
+                                        .map(seed -> seed.address().toString())
+                                        .collect(Collectors.joining(",")))
+                .run();
+        running.add(instance);
+        return instance;
+    }
+
+    private static GossipNode nodeOf(ApplicationContext instance) {
+        return instance.getBean(GossipNode.class);
+    }
+
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(String::valueOf).toList();
+    }
+
+    @Test
+    void historySurvivesARollingUpdateAndAConnectedClientGetsEachMessageOnce() throws Exception {
+        ConfigurableApplicationContext first = start();
+        ConfigurableApplicationContext second = start(nodeOf(first));
+        Client quiet = new Client(first, "quiet/q");
+        Client leaving = new Client(first, "lobby/a");
+        Client writer = new Client(second, "lobby/b");
+        quiet.send("only here");
+        writer.expectOnline("a", "b");
+        leaving.expectOnline("a", "b");
+        numbers(0, 60).forEach(writer::send);
+        leaving.expect(numbers(0, 60));
+
+        ConfigurableApplicationContext third = start(nodeOf(second));
+        Client staying = new Client(third, "lobby/c");
+        staying.expect(numbers(10, 60));
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(first::close);
+        numbers(60, 500).forEach(writer::send);
+        assertThat(CompletableFuture.allOf(stopped, leaving.closed)).succeedsWithin(LIMIT);
+        writer.expect(numbers(0, 500));
+        ConfigurableApplicationContext fourth = start(nodeOf(third));
+        second.close();
+
+        Client late = new Client(fourth, "lobby/d");
+        late.expect(numbers(450, 500));
+        late.send("500");
+        staying.expect(numbers(10, 501));
+        staying.expectOnline("c", "d");
+        new Client(fourth, "quiet/q").expect(List.of("only here"));
+    }
+
+    @Test
+    void clientsThatStallVanishOrSendTooMuchAreDisconnectedAndDelayNoOther() throws Exception {
+        ConfigurableApplicationContext instance = start();
+        Client reader = new Client(instance, "lobby/reader");
+        Client stalled = new Client(instance, "lobby/stalled");
+        IntStream.range(0, 100).forEach(i -> new Client(instance, "lobby/gone").socket.abort());
+        Client wordy = new Client(instance, "lobby/wordy");
+        wordy.send("x".repeat(2_001));
+        assertThat(wordy.closed).succeedsWithin(LIMIT).isEqualTo(1009);
+        reader.expectOnline("reader", "stalled");
+        stalled.isStalled = true;
+
+        // Together the messages exceed the buffers of the stalled socket.
+        for (int sent = 0; sent < 3_000; sent += 200) {
+            numbers(sent, sent + 200).forEach(number -> reader.send(number + "\u2003".repeat(1_990)));
+            reader.expect(numbers(0, sent + 200));
+        }
+
+        assertThat(reader.online)
+                .as("the reader has not waited for the disconnection")
+                .contains("stalled");
+        reader.expectOnline("reader");
+    }
+
+    @Test
+    void trimmingKeepsTheHistoryAndYoungMessages() throws Exception {
+        try (GossipNode other = RSocketGossip.cluster("shop").startNow(LIMIT)) {
+            Topic<String, String> rows = other.topic(TopicSpec.of("messages", Codec.utf8(), Codec.utf8()));
+            Map.of("old", 0L, "young", System.currentTimeMillis() * 1_000).forEach((room, micros) -> {
+                for (int i = 0; i < 70; i++) {
+                    Map<String, ?> message =
+                            Map.of("id", room + i, "room", room, "user", "u", "text", "t", "micros", micros + i);
+                    rows.put(room + i, JsonMapper.shared().writeValueAsString(message))
+                            .block(LIMIT);
+                }
+            });
+
+            ConfigurableApplicationContext instance = start(other);
+            await("the trimming", () -> !rows.containsKey("old0"));
+            instance.close();
+
+            assertThat(rows.keys()).hasSize(120).contains("old20", "young0");
+        }
+    }
+}
