@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,51 @@ class ConfirmationsOnThinLineTest {
             cluster.loss(0).advance(ofSeconds(seconds));
 
             assertThat(topics.get(1).size()).isEqualTo(keys);
+        }
+    }
+
+    /** The burst needs about 30 s of this line. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void subscribersOnAllMembersDoNotClogAVeryThinLine(long seed) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(8, seed)) {
+            List<Topic<String, byte[]>> topics = cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.bytes()));
+            cluster.advance(ofSeconds(5));
+            topics.forEach(topic -> topic.converged(Ack.holders()).subscribe());
+            cluster.advance(ofSeconds(9));
+            cluster.bandwidth("n8", 8_000);
+
+            topics.get(0)
+                    .putAll(Flux.range(0, 2_000).map(key -> Map.entry("k" + key, new byte[100])))
+                    .subscribe();
+
+            assertThat(cluster.runUntil(() -> topics.get(7).size() == 2_000)).isLessThan(ofSeconds(120));
+        }
+    }
+
+    /** The first push of n1 is lost, and the others reach only n2 before n1 crashes. So no digest shows them. */
+    @Test
+    void leaveHandsOverWritesBehindAGap() {
+        TopicSpec<String, String> spec =
+                TopicSpec.of("t", Codec.utf8(), Codec.utf8()).mode(Mode.sync().repairEvery(ofSeconds(10)));
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(2))) {
+            List<Topic<String, String>> topics = cluster.topics(spec);
+            cluster.advance(ofSeconds(8));
+            cluster.cutSilently("n1", "n3");
+            cluster.loss(1);
+            topics.get(0).put("lost", "v").subscribe();
+            cluster.advance(ofMillis(10));
+            cluster.loss(0);
+            topics.get(0)
+                    .putAll(Flux.range(0, 300).map(key -> Map.entry("k" + key, "v")))
+                    .subscribe();
+            cluster.advance(ofMillis(3));
+            cluster.crash("n1");
+            cluster.advance(ofMillis(50));
+
+            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+
+            assertThat(topics.get(2).size()).isEqualTo(300);
         }
     }
 }
