@@ -5,7 +5,6 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 
 /**
  * The digest of a peer with hashes in place of origins. It was either decoded from a sketch or sent as a list. This
@@ -43,20 +42,13 @@ public final class HashedDigest implements PeerDigest {
     }
 
     @Override
-    public Optional<DigestRequest> requestMissing(Digest behind, LongPredicate wantsUnknownOrigin) {
+    public Optional<DigestRequest> requestMissing(Digest behind) {
         NavigableMap<Long, Long> requested = origins.hashedWatermarks(behind);
         watermarksByHash.forEach((originHash, peerWatermark) -> {
-            if (origins.resolveOrigin(originHash) == null && wantsUnknownOrigin.test(peerWatermark)) {
+            if (origins.resolveOrigin(originHash) == null) {
                 requested.put(originHash, 0L); // watermark 0 requests the whole history
             }
         });
         return requested.isEmpty() ? Optional.empty() : Optional.of(new DigestRequest.Hashed(topic, key, requested));
-    }
-
-    @Override
-    public boolean hasUnknownOrigin(LongPredicate watermark) {
-        return watermarksByHash.entrySet().stream()
-                .anyMatch(
-                        origin -> watermark.test(origin.getValue()) && origins.resolveOrigin(origin.getKey()) == null);
     }
 }

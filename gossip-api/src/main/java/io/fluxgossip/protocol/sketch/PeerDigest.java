@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.sketch;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.protocol.message.DigestRequest;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 
 /**
  * The digest that a peer has sent for one topic: for each origin the <i>watermark</i>, which is the timestamp up to
@@ -22,15 +21,8 @@ public interface PeerDigest {
      * Returns the request for the writes that this node lacks; empty if there is nothing to request.
      *
      * @param behind the identified origins in which this node is behind the peer, with the watermarks of this node
-     * @param wantsUnknownOrigin decides, given the watermark of the peer, whether to request all writes of an origin
-     *     that this node cannot identify
      */
-    Optional<DigestRequest> requestMissing(Digest behind, LongPredicate wantsUnknownOrigin);
-
-    /** Returns whether the watermark of an origin that this node cannot identify meets a condition. */
-    default boolean hasUnknownOrigin(LongPredicate watermark) {
-        return false;
-    }
+    Optional<DigestRequest> requestMissing(Digest behind);
 
     /** Wraps a digest that identifies all origins by name. */
     static PeerDigest of(String topic, Digest digest) {
@@ -46,7 +38,7 @@ public interface PeerDigest {
             }
 
             @Override
-            public Optional<DigestRequest> requestMissing(Digest behind, LongPredicate wantsUnknownOrigin) {
+            public Optional<DigestRequest> requestMissing(Digest behind) {
                 return behind.isEmpty() ? Optional.empty() : Optional.of(new DigestRequest.Fragment(topic, behind));
             }
         };

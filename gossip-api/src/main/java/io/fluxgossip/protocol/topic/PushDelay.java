@@ -18,9 +18,6 @@ public final class PushDelay {
     /** Estimates how long a push arrives after its announcement. */
     private final RttEstimator afterAnnouncement;
 
-    /** When the current cycle of {@link #isWaitingForUnknownOrigins} began. */
-    private long unknownOriginCycleStartMillis;
-
     PushDelay(CoreContext context, Replica replica) {
         this.context = context;
         this.replica = replica;
@@ -69,21 +66,5 @@ public final class PushDelay {
      */
     public Digest withoutRecent(Digest lacking) {
         return lacking.where((origin, peerWatermark) -> !isRecent(replica.watermark(origin)));
-    }
-
-    /**
-     * Records a recent write whose origin a peer has named only by a hash that is unknown here. Such writes cannot be
-     * awaited by origin, so this node alternates: it waits for {@link #maxMillis}, and then requests them for the same
-     * time.
-     */
-    public void onRecentWriteOfUnknownOrigin() {
-        if (context.nowMillis() - unknownOriginCycleStartMillis >= 2 * maxMillis()) {
-            unknownOriginCycleStartMillis = context.nowMillis();
-        }
-    }
-
-    /** Returns whether the cycle of {@link #onRecentWriteOfUnknownOrigin} is in its first half. */
-    public boolean isWaitingForUnknownOrigins() {
-        return context.nowMillis() - unknownOriginCycleStartMillis < maxMillis();
     }
 }
