@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,6 @@ public final class StateReader implements PieceReader {
      *
      * @param maxEntryWireBytes the size of the largest entry that the peer accepts; larger ones are left out
      * @param toLeaseMillis converts the time of an input of the core to the clock by which lifetimes are counted
-     * @param needsSuperseded tests whether the next piece has to include superseded entries; see {@link Pass}
      * @param continuesAfter tests whether another pass may follow so many
      */
     public record Settings(
@@ -67,7 +65,6 @@ public final class StateReader implements PieceReader {
             int maxEntryWireBytes,
             LongUnaryOperator toLeaseMillis,
             ByteAllowance supersededBytes,
-            BooleanSupplier needsSuperseded,
             IntPredicate continuesAfter) {}
 
     /**
@@ -98,9 +95,6 @@ public final class StateReader implements PieceReader {
     State next(long nowMillis, Budget budget) {
         if (passCount == 0) {
             beginPass();
-        }
-        if (!settings.needsSuperseded.getAsBoolean()) {
-            passes.values().forEach(Pass::dropSuperseded);
         }
         List<Run> segments = new ArrayList<>();
         List<Run> beyondGaps = new ArrayList<>();

@@ -132,7 +132,6 @@ class StateReaderTest {
     }
 
     private static StateReader.Settings settings(int pieceBytes) {
-        return new StateReader.Settings(
-                pieceBytes, NO_LIMIT, now -> now, new ByteAllowance(1 << 20), () -> true, passes -> true);
+        return new StateReader.Settings(pieceBytes, NO_LIMIT, now -> now, new ByteAllowance(1 << 20), passes -> true);
     }
 }
