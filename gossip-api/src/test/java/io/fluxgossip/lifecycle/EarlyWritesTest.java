@@ -29,6 +29,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -544,6 +547,35 @@ class EarlyWritesTest {
 
             assertThat(last).succeedsWithin(LIMIT);
             assertThat(siblings.get("k")).containsExactly("abc");
+        }
+
+        @Test
+        void slowUpdatesDelayOtherThreadsByASecondInTotal() throws InterruptedException {
+            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
+            BlockingQueue<Sinks.Empty<Void>> running = new ArrayBlockingQueue<>(2);
+            for (String key : List.of("a", "b")) {
+                siblings.update(key, old -> {
+                            Sinks.Empty<Void> end = Sinks.empty();
+                            running.add(end);
+                            end.asMono().block(LIMIT);
+                            return "v";
+                        })
+                        .subscribe();
+            }
+            CompletableFuture<Version> other = CompletableFuture.supplyAsync(
+                            () -> siblings.put("c", "v").toFuture())
+                    .join();
+            time.advanceTimeBy(ofSeconds(10));
+
+            Sinks.Empty<Void> first = Objects.requireNonNull(running.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
+            time.advanceTimeBy(ofMillis(600));
+            first.tryEmitEmpty().orThrow();
+            Sinks.Empty<Void> second = Objects.requireNonNull(running.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
+            assertThat(other).isNotDone();
+            time.advanceTimeBy(ofMillis(400));
+
+            assertThat(other).succeedsWithin(LIMIT.dividedBy(2));
+            second.tryEmitEmpty().orThrow();
         }
 
         @Test

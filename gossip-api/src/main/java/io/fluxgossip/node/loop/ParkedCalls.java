@@ -45,7 +45,7 @@ public final class ParkedCalls {
     /** Longest time for which writes wait for checks without a pause. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-    /** Time of one update after which the parked calls keep only the order of their threads. */
+    /** Total time of the parked updates after which the calls behind them keep only the order of their threads. */
     private static final long MAX_UPDATE_MILLIS = 1_000;
 
     /** Limit on the batches that are ahead, since the entries that are being fetched may need the whole budget. */
@@ -72,6 +72,9 @@ public final class ParkedCalls {
     private Disposable deadline = Disposables.disposed();
     private long lastNumber;
     private boolean keepsOrderOfTopics = true;
+
+    /** Time that the updates have taken since no call was parked. */
+    private long updateMillis;
 
     // Used by other threads too
     private final AtomicLong bytesAhead = new AtomicLong();
@@ -180,6 +183,7 @@ public final class ParkedCalls {
         /** The timer of {@link #MAX_UPDATE_MILLIS}; null until the turn has come. */
         private @Nullable Disposable limit;
 
+        private long beginMillis;
         private boolean hasEnded;
 
         private void await(OfTopic topic, Object caller, MonoSink<Void> turn) {
@@ -190,7 +194,9 @@ public final class ParkedCalls {
 
         private void begin(MonoSink<Void> turn) {
             if (limit == null) {
-                limit = loop.schedule(() -> releaseAfter(() -> keepsOrderOfTopics = false), MAX_UPDATE_MILLIS);
+                beginMillis = loop.now();
+                long leftMillis = Math.max(0, MAX_UPDATE_MILLIS - updateMillis);
+                limit = loop.schedule(() -> releaseAfter(() -> keepsOrderOfTopics = false), leftMillis);
                 turn.success();
             }
         }
@@ -209,8 +215,11 @@ public final class ParkedCalls {
         /** Lets the later calls go on. Safe for any thread, and may be called repeatedly. */
         public void end() {
             loop.run(() -> {
+                if (limit != null && !hasEnded) {
+                    limit.dispose();
+                    updateMillis += loop.now() - beginMillis;
+                }
                 hasEnded = true;
-                Optional.ofNullable(limit).ifPresent(Disposable::dispose);
                 Optional.ofNullable(place).ifPresent(ParkedCalls.this::remove);
                 release();
             });
@@ -272,7 +281,10 @@ public final class ParkedCalls {
             }
         }
         hasParkedCalls = !queues.isEmpty();
-        keepsOrderOfTopics |= queues.isEmpty();
+        if (queues.isEmpty()) {
+            keepsOrderOfTopics = true;
+            updateMillis = 0;
+        }
     }
 
     /** Makes a change within the loop that may end the wait of any call. */
