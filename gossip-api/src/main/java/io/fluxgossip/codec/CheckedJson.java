@@ -172,15 +172,17 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         /** The size of the largest object that was read back for a test. */
         private volatile int largest;
 
-        private volatile boolean isUnreadable;
+        private volatile boolean hasEnded;
         private volatile boolean hasCheckedKey;
 
         /** Tests the first objects, the first of each subclass, and each that is twice as large as any before. */
         <T> void check(JsonFormat<T> codec, JsonFormat<T> writer, T object, byte[] json) {
-            boolean isNewSubclass = object != null
-                    && object.getClass() != codec.rawType()
+            if (object == null) {
+                return;
+            }
+            boolean isNewSubclass = object.getClass() != codec.rawType()
                     && subclasses.add(object.getClass().getName());
-            if (isUnreadable || (!isNewSubclass && testCount.get() >= FIRST_OBJECTS && json.length <= 2L * largest)) {
+            if (hasEnded || (!isNewSubclass && testCount.get() >= FIRST_OBJECTS && json.length <= 2L * largest)) {
                 return;
             }
             largest = Math.max(largest, json.length);
@@ -191,7 +193,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
             }
             try {
                 if (!survives(writer, object)) {
-                    isUnreadable = true;
+                    hasEnded = true;
                     LOG.warn(
                             "{} reads back another value than it has written: a {} differs{}. See docs/reference/codecs.md",
                             codec,
@@ -200,8 +202,11 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
                                     .map(path -> " in '" + path + "'")
                                     .orElse(""));
                 }
+            } catch (StackOverflowError cyclicHashCode) {
+                // A parent and a child that hash each other cannot be compared, but may be written and read.
+                hasEnded = true;
             } catch (RuntimeException unreadable) {
-                isUnreadable = true;
+                hasEnded = true;
                 LOG.warn(
                         "{} has written a value that it cannot read back: {}. Codec.strictJson refuses such values",
                         codec,

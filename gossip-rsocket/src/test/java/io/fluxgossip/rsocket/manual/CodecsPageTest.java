@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.stream.Stream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.core.type.TypeReference;
@@ -234,11 +238,44 @@ class CodecsPageTest extends PageExamples {
         public int percent = 30;
     }
 
+    private record Session(Map<String, Object> attributes) {}
+
+    private record Visit(String page, List<Session> sessions) {}
+
+    private record Query(Set<String> words) {}
+
+    /** Parent and child hash each other, as generated methods often do. */
+    static final class Part {
+        @JsonManagedReference
+        public Set<Part> children = new HashSet<>();
+
+        @JsonBackReference
+        public @Nullable Part parent;
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Part part && children.equals(part.children) && Objects.equals(parent, part.parent);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(children, parent);
+        }
+    }
+
+    @Test
+    void valueWhoseHashCodeIsCyclicIsAccepted() {
+        Part whole = new Part();
+        Part child = new Part();
+        whole.children.add(child);
+        child.parent = whole;
+
+        assertThat(Codec.strictJson(Part.class).encode(whole).toUtf8()).isEqualTo("{\"children\":[{\"children\":[]}]}");
+    }
+
     @Test
     void jsonCodecsWarnOnceOfTheFirstPropertyThatDiffers() {
-        record Session(Map<String, Object> attributes) {}
-        record Visit(String page, List<Session> sessions) {}
-        record Query(Set<String> words) {}
+
         Session session = new Session(Map.of("secret", 5L));
         try (LogLines lines = new LogLines()) {
             Stream.concat(Stream.generate(Offer::new).limit(200), Stream.of(new Discount(), new Discount()))
@@ -256,12 +293,12 @@ class CodecsPageTest extends PageExamples {
         }
     }
 
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    private record Name(
+            String firstName, @JsonProperty("last_name") String lastName) {}
+
     @Test
     void namingOfJackson2IsIgnoredBesideJackson3() {
-        @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-        record Name(
-                String firstName, @JsonProperty("last_name") String lastName) {}
-
         assertThat(Codec.json(Name.class).encode(new Name("a", "b")).toUtf8()).contains("firstName", "last_name");
     }
 

@@ -254,9 +254,10 @@ class AdviceOrderTest {
         });
     }
 
+    private record Item(String name) {}
+
     @Test
     void firstUpdateWithAClassOfKeysNoticesAnEviction() {
-        record Item(String name) {}
         application(CacheFirst.class).run(context -> {
             Prices prices = context.getBean(Prices.class);
 
