@@ -191,7 +191,8 @@ final class DumpLines {
             }
             String offset =
                     time.group(3) == null ? "Z" : time.group(3) + ":" + Objects.requireNonNullElse(time.group(4), "00");
-            return Instant.parse(time.group(1) + "T" + time.group(2) + offset);
+            String seconds = time.group(2).length() == "12:00".length() ? ":00" : "";
+            return Instant.parse(time.group(1) + "T" + time.group(2) + seconds + offset);
         } catch (DateTimeException wrong) {
             throw new IllegalArgumentException(
                     "'" + EXPIRES + "' must be a time with an offset, such as 2030-01-31T12:00:00Z, was "

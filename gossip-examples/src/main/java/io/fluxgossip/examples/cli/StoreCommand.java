@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -98,7 +100,11 @@ final class StoreCommand implements Callable<Integer> {
     private void restore(PrintWriter out) throws IOException {
         String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
         List<String> ignoredTimes = new ArrayList<>();
-        List<DumpLines.Dumped> lines = DumpLines.read(System.in, ignoredTimes::add);
+        Map<List<?>, DumpLines.Dumped> lastOfEachKey = new LinkedHashMap<>();
+        DumpLines.read(System.in, ignoredTimes::add)
+                .forEach(line -> lastOfEachKey.put(
+                        List.of(line.value().topic(), line.value().key()), line));
+        Collection<DumpLines.Dumped> lines = lastOfEachKey.values();
         Instant now = Instant.now();
         List<Value> current =
                 lines.stream().flatMap(line -> line.at(now).stream()).toList();

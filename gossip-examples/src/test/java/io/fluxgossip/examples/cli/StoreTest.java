@@ -176,6 +176,7 @@ class StoreTest {
     @ValueSource(
             strings = {
                 "2080-01-31T12:00:00Z",
+                "2080-01-31T12:00Z",
                 "2080-01-31 12:00:00.000Z",
                 "2080-01-31 13:00:00+01",
                 "2080-01-31 06:30:00 -0530",
@@ -185,6 +186,15 @@ class StoreTest {
         assertThat(restore("\"ttlMillis\":5,\"expires\":\"" + time + "\"")).isZero();
 
         assertThat(dumpedEnd()).isBetween("2080-01-31T11:59:55Z", "2080-01-31T12:00:05Z");
+    }
+
+    @Test
+    void expiredLineReplacesAnEarlierOneOfItsKey() {
+        String line = "{\"topic\":\"t\",\"key\":\"k\",\"value\":\"v\"";
+
+        run(line + "}\n" + line + ",\"expires\":\"2020-01-01T00:00:00Z\"}", "store", file.toString(), "--restore");
+
+        assertThat(out.toString()).startsWith("0 keys");
     }
 
     @Test
