@@ -610,7 +610,7 @@
             <failOnWarnings>true</failOnWarnings>
             <overview>${maven.multiModuleProjectDirectory}/docs/overview.html</overview>
             <!-- All packages that the module descriptors do not export; .ci/run compares. -->
-            <excludePackageNames>*.access:*.codec:*.node:*.node.*:*.protocol:*.protocol.broadcast:*.protocol.context:*.protocol.event:*.protocol.exchange:*.protocol.link:*.protocol.membership:*.protocol.merge:*.protocol.receipt:*.protocol.sketch:*.protocol.store:*.protocol.table:*.protocol.topic:*.simulation:*.spring.settings:*.time:*.rsocket.wire:*.rsocket.encryption</excludePackageNames>
+            <excludePackageNames>*.access:*.codec:*.node:*.node.*:*.protocol:*.protocol.broadcast:*.protocol.context:*.protocol.event:*.protocol.exchange:*.protocol.link:*.protocol.membership:*.protocol.merge:*.protocol.confirmation:*.protocol.sketch:*.protocol.store:*.protocol.table:*.protocol.topic:*.simulation:*.spring.settings:*.time:*.rsocket.wire:*.rsocket.encryption</excludePackageNames>
             <skippedModules>simulator,gossip-examples,spring-shop,compatibility,benchmarks</skippedModules>
           </configuration>
         </plugin>

@@ -2,7 +2,7 @@ package io.fluxgossip;
 
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.AckParts;
-import io.fluxgossip.protocol.receipt.Quorum;
+import io.fluxgossip.protocol.confirmation.Quorum;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

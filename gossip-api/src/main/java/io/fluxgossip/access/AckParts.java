@@ -4,7 +4,7 @@ import io.fluxgossip.Held;
 import io.fluxgossip.Member;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.receipt.Quorum;
+import io.fluxgossip.protocol.confirmation.Quorum;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.BiFunction;

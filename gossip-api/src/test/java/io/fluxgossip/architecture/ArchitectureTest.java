@@ -15,8 +15,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.fluxgossip.protocol.receipt.Goal;
-import io.fluxgossip.protocol.receipt.Quorum;
+import io.fluxgossip.protocol.confirmation.Goal;
+import io.fluxgossip.protocol.confirmation.Quorum;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -48,10 +48,12 @@ class ArchitectureTest {
             entry("protocol.event", List.of("model", "message", "context", "store", "membership")),
             entry("protocol.topic", List.of("model", "message", "context", "store", "membership", "event")),
             entry("protocol.link", List.of("model", "message", "context", "store", "membership")),
-            entry("protocol.receipt", List.of("model", "message", "context", "store", "membership", "topic", "link")),
+            entry(
+                    "protocol.confirmation",
+                    List.of("model", "message", "context", "store", "membership", "topic", "link")),
             entry(
                     "protocol.broadcast",
-                    List.of("model", "message", "context", "store", "membership", "topic", "link", "receipt")),
+                    List.of("model", "message", "context", "store", "membership", "topic", "link", "confirmation")),
             entry(
                     "protocol.exchange",
                     List.of(
@@ -65,7 +67,7 @@ class ArchitectureTest {
                             "topic",
                             "link",
                             "broadcast",
-                            "receipt")),
+                            "confirmation")),
             entry(
                     "protocol",
                     List.of(
@@ -79,7 +81,7 @@ class ArchitectureTest {
                             "topic",
                             "link",
                             "broadcast",
-                            "receipt",
+                            "confirmation",
                             "exchange")));
 
     private static String fullName(String shortName) {
@@ -131,7 +133,7 @@ class ArchitectureTest {
                             "io.fluxgossip.protocol.membership",
                             "io.fluxgossip.protocol.link",
                             "io.fluxgossip.protocol.broadcast",
-                            "io.fluxgossip.protocol.receipt",
+                            "io.fluxgossip.protocol.confirmation",
                             "io.fluxgossip.protocol.exchange")
                     .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Goal.class, Quorum.class))));
 

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.broadcast;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.confirmation.ReceiptRequester;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.link.PeerLink;
@@ -9,7 +10,6 @@ import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.receipt.ReceiptRequester;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.NavigableMap;

@@ -2,13 +2,13 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
+import io.fluxgossip.protocol.confirmation.Confirmations;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.topic.Denials;
 import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;

@@ -1,13 +1,13 @@
 package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.confirmation.Confirmations;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.receipt.Confirmations;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;

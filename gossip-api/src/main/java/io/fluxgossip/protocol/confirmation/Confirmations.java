@@ -1,0 +1,255 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
+import io.fluxgossip.protocol.context.Agenda;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.FollowUp;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.context.SetMultimap;
+import io.fluxgossip.protocol.context.Timer;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.link.Outbox;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.topic.Denials;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import io.fluxgossip.protocol.topic.Topics;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The core's entry point for all questions of who holds what. The node passes it a {@link Goal} for each call that
+ * waits. A {@link Wait} pursues the goal with one of these machines, which get their answers from {@link Poll}s:
+ *
+ * <pre>
+ * await       Arrival     ─┐
+ * heldBy      WriteQuorum ─┼─ Tally ───┬─ ReceiptRequester: single writes ─┐
+ * converged   StateQuorum ─┘           │                                   ├─ ReceiptRouter ─► ReceiptResponder
+ * ready       Readiness   ─┬─ CatchUp ─┴─ StateInquiries: whole states ────┘                   or Collector
+ * leave       Handover    ─┘
+ * </pre>
+ *
+ * <p>A check of {@code staleAfter} is a {@link StateQuorum} whose poll is a {@link DigestPoll}.
+ *
+ * <p>Machines only run at the end of an input, so no part is called while it is in the middle of a change.
+ */
+public final class Confirmations {
+
+    private final CoreContext context;
+    private final Topics topics;
+    private final Roster roster;
+    private final ConnectionPool links;
+    private final WriteTransfer transfer;
+    private final Agenda agenda;
+    private final ReceiptRouter router;
+    private final ReceiptRequester writes;
+    private final StateInquiries states;
+    private final HolderSurvey survey;
+    private final Machines machines;
+
+    private final ReceiptResponder responder;
+
+    private final Map<Long, Wait> waits = new LinkedHashMap<>();
+    private final SetMultimap<String, Wait> waitsByTopic = new SetMultimap<>();
+
+    /** The collections that this node serves for peers, by topic. */
+    private final Map<String, Map<Inquiry, Collector>> collectors = new HashMap<>();
+
+    // The revisions that the waits have seen
+    private int memberRevision;
+    private int linkRevision;
+
+    public Confirmations(
+            CoreContext context,
+            Topics topics,
+            Roster roster,
+            KnownNodes nodes,
+            ConnectionPool links,
+            Outbox outbox,
+            WriteTransfer transfer,
+            RttEstimator roundTrips,
+            Denials denials,
+            BiConsumer<NodeId, OpenTopic> onNotOpen) {
+        this.context = context;
+        this.topics = topics;
+        this.roster = roster;
+        this.links = links;
+        this.transfer = transfer;
+        agenda = new Agenda(context, Timer.Kind.CONFIRMATIONS, FollowUp.CONFIRMATIONS);
+        router = new ReceiptRouter(context, roster, nodes, links, outbox, roundTrips);
+        writes = new ReceiptRequester(context, links, outbox, agenda, router);
+        states = new StateInquiries(context, roster, nodes, links, transfer, agenda, router);
+        survey = new HolderSurvey(context, roster, nodes, links, transfer, agenda, router, onNotOpen);
+        machines =
+                new Machines(context, topics, roster, nodes, links, transfer, agenda, router, writes, states, survey);
+        responder = new ReceiptResponder(context, topics, links, outbox, agenda, denials);
+    }
+
+    public ReceiptRequester writes() {
+        return writes;
+    }
+
+    // Calls of the node
+
+    public void begin(long call, Goal goal) {
+        Wait wait = new Wait(context, agenda, machines, call, goal);
+        waits.put(call, wait);
+        waitsByTopic.add(goal.topic(), wait);
+    }
+
+    /** Lets the wait for the readiness of a topic ask the members at once. */
+    public void hurry(String topic) {
+        waitsByTopic.get(topic).forEach(wait -> wait.machine().hurry());
+    }
+
+    public void cancel(long call) {
+        Wait wait = waits.remove(call);
+        if (wait != null) {
+            wait.close();
+            waitsByTopic.remove(wait.topic, wait);
+        }
+    }
+
+    // Messages
+
+    public void receive(NodeId peer, Message.ReceiptRequest request) {
+        NodeId target = request.target();
+        OpenTopic topic = topics.find(request.topic());
+        if (target != null) {
+            router.forwardRequest(peer, target, request);
+            if (topic != null
+                    && topic.holders().observers().contains(peer)
+                    && topic.recipients().contains(target)) {
+                transfer.compare(target, topic); // The observer cannot push its write there, and no member does.
+            }
+        } else if (request.collection() != 0 && topic != null && topic.mayRead(peer)) {
+            collectors
+                    .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))
+                    .computeIfAbsent(
+                            ProofWithCollection.directionOf(request), direction -> machines.collector(topic, direction))
+                    .onRequest(peer, request);
+        } else {
+            responder.onRequest(peer, request);
+        }
+    }
+
+    public void receive(NodeId peer, Message.ReceiptAnswer answer) {
+        router.onAnswer(peer, answer);
+    }
+
+    /** Passes on what the answer to an exchange of this node shows of the peer's topics. */
+    public void onAnswerReceived(NodeId peer, long sentMillis, List<DigestRequest> requests, Message.Answer answer) {
+        if (!waits.isEmpty()) {
+            PeerState.byTopic(sentMillis, requests, answer).forEach((topic, state) -> {
+                onPeerState(peer, topic, state);
+                Optional.ofNullable(machines.findWaits(topic))
+                        .ifPresent(waiting -> waiting.digestPolls.forEach(poll -> poll.onAnswer(peer, state)));
+            });
+        }
+    }
+
+    /** Passes on the topics in which an exchange of the peer has shown equal states. Of others it shows nothing. */
+    public void onAnswerSent(NodeId peer, List<DigestRequest> requests, Message.Answer answer) {
+        if (!waits.isEmpty()) {
+            Map<String, PeerState> equal = PeerState.byTopic(context.nowMillis(), requests, answer);
+            equal.forEach((topic, state) -> {
+                if (state.showsNoDifference()) {
+                    onPeerState(peer, topic, state);
+                }
+            });
+        }
+    }
+
+    private void onPeerState(NodeId peer, String name, PeerState state) {
+        TopicWaits topic = machines.findWaits(name);
+        if (topic != null && roster.hasJoined()) {
+            topic.listeners.forEach(listener -> listener.onPeerState(peer, state));
+            states.onPeerState(peer, name, state);
+        }
+    }
+
+    // Other events
+
+    public void onTopicOpened(String topic) {
+        responder.onTopicOpenedOrClosed(topic);
+        waitsByTopic.get(topic).forEach(wait -> wait.wake.run());
+    }
+
+    /** Ends the calls for a topic without a report. */
+    public void onTopicClosed(OpenTopic closed) {
+        String topic = closed.name();
+        List.copyOf(waitsByTopic.get(topic)).forEach(wait -> cancel(wait.call));
+        waitsByTopic.get(Rights.MODES).forEach(wait -> wait.wake.run());
+        machines.onTopicClosed(topic);
+        survey.onTopicClosed(closed);
+        responder.onTopicOpenedOrClosed(topic);
+        Optional.ofNullable(collectors.remove(topic))
+                .ifPresent(all -> all.values().forEach(Collector::close));
+        states.removeAll(subject -> subject.topic().equals(topic));
+    }
+
+    /** Called when a member reports that it does not have a topic open, so it no longer holds what it has confirmed. */
+    public void onTopicClosedAt(NodeId member, String topic) {
+        states.onTopicClosedAt(member, topic);
+    }
+
+    /** Asks the members of which a topic needs to know whether they hold it. */
+    public void findHolders(OpenTopic topic) {
+        survey.update(topic);
+    }
+
+    /** Called when a member has said whether it holds a topic, and that was news. */
+    public void onHoldersChanged(NodeId member, OpenTopic topic) {
+        survey.onAnswered(member, topic);
+        TopicWaits waiting = machines.findWaits(topic.name());
+        if (waiting != null) {
+            waiting.listeners.forEach(PeerState.Listener::onHoldersChanged);
+        }
+    }
+
+    public void onDisconnected(NodeId peer) {
+        responder.onDisconnected(peer);
+        writes.onDisconnected(peer);
+    }
+
+    /** Stops asking the members that have departed. */
+    public void onMembersChanged() {
+        machines.onMembersChanged();
+        states.removeAll(subject -> !roster.present().contains(subject.member()));
+        waits.values().forEach(wait -> wait.wake.run());
+    }
+
+    public void onTimer(long forMillis) {
+        agenda.onTimer(forMillis);
+    }
+
+    /** Answers the requests of peers whose writes have arrived. Called at the end of an input. */
+    public void checkPendingRequests() {
+        responder.checkPendingRequests();
+    }
+
+    /** Runs the machines that the events of an input concern. Called at its end, after each input while any waits. */
+    public void advance() {
+        boolean haveMembersChanged = memberRevision != roster.revision();
+        if (haveMembersChanged || linkRevision != links.revision()) {
+            waits.values().stream()
+                    .filter(wait -> haveMembersChanged || wait.machine().followsConnections())
+                    .forEach(wait -> wait.wake.run());
+        }
+        memberRevision = roster.revision();
+        linkRevision = links.revision();
+        agenda.run();
+        if (!waits.isEmpty()) {
+            context.defer(FollowUp.CONFIRMATIONS);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.membership.Roster;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/** The {@link CatchUp} in which this node receives what its peers held after the start, for {@link Readiness}. */
+final class InboundCatchUp extends CatchUp {
+
+    private static final long RETRY_MILLIS_IN_TRANSFER = 15_000;
+
+    InboundCatchUp(Wait wait, TopicWaits waits, Roster roster, WriteTransfer transfer, Poll keys) {
+        super(wait, waits, roster, transfer, keys);
+    }
+
+    @Override
+    void advance(List<NodeId> required, boolean mayAsk) {
+        super.advance(required, mayAsk);
+        if (mayAsk) {
+            waits.awaitChange(wait.wake);
+        }
+    }
+
+    /** A member that may only read can hold writes that no other has, but this node accepts none from it. */
+    @Override
+    boolean isLeftOut(NodeId peer) {
+        return !topic.mayWrite(peer) || topic.hasEventsAt(peer);
+    }
+
+    /** Only a fingerprint shows that this node has refused entries. */
+    @Override
+    boolean isConclusive(PeerState state) {
+        return state.askedMillis() >= startMillis
+                && (state.comparedFingerprint() != null || !replica.hasRefusedWrites());
+    }
+
+    /** Under a backlog the latest digest is never covered, so it only lowers the first one. */
+    @Override
+    boolean isCovered(NodeId peer, PeerState state) {
+        if (state.showsNoDifference()) {
+            return true;
+        }
+        Digest latest = Objects.requireNonNull(state.digest());
+        Digest first = firstDigestOf(peer).orElse(latest);
+        return replica.originsBehind(latest)
+                .where((origin, known) -> known < first.watermark(origin))
+                .isEmpty();
+    }
+
+    /** Expired events are not waited for, and neither are refused entries that this node may do without. */
+    @Override
+    boolean needsComparison(PeerState state) {
+        return !replica.holdsEvents()
+                && !replica.hasRefusedWrites()
+                && (!isLatestCovered(state)
+                        || !state.isProvenBy(replica)
+                        || topic.droppedValues().areDue());
+    }
+
+    private boolean isLatestCovered(PeerState state) {
+        return state.showsNoDifference()
+                || replica.originsBehind(Objects.requireNonNull(state.digest())).isEmpty();
+    }
+
+    @Override
+    boolean exceedsLimits(PeerState state) {
+        return !topic.config().isPartial() && state.exceedsLimitsOf(replica);
+    }
+
+    @Override
+    boolean isFinal(Receipt receipt) {
+        return receipt == Receipt.HELD || receipt.isRefusal();
+    }
+
+    @Override
+    long pauseMillis(int earlierAnswers) {
+        return RETRY_MILLIS;
+    }
+
+    /** A peer is still asked now and then, since what is arriving may not be what it holds. */
+    @Override
+    boolean isAdvancingAnyway(PeerState state) {
+        return transfer.isReceiving(topic) && wait.now() - state.askedMillis() < RETRY_MILLIS_IN_TRANSFER;
+    }
+
+    /** Returns when a present peer was last asked whose digest is still not covered; empty if there is none. */
+    OptionalLong lastSeenBehindMillis() {
+        return behind().filter(peer -> roster.present().contains(peer.getKey()))
+                .mapToLong(peer -> peer.getValue().askedMillis())
+                .max();
+    }
+
+    /** Returns the peers that hold more than the limits of this node allow. */
+    List<NodeId> tooLarge() {
+        return behind().filter(peer -> exceedsLimits(peer.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,181 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.link.PushQueue;
+import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.KeyFindings;
+import io.fluxgossip.protocol.message.KeyRanges;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import io.fluxgossip.protocol.store.WrittenKeys;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Proves by keys that a member holds the writes of this node. The missing writes are listed in requests until the
+ * member confirms them. A member that has confirmed one state is asked only about the keys written since.
+ *
+ * <p>On a thin line, a list takes room from the writes that it asks about, and each node that asks sends its own. So
+ * a member that is behind is only sent a sample of the missing writes, and answers again when it has them. The last of
+ * them is the newest, so the others have usually arrived by then, and are listed once, unless the checksums of the
+ * states are equal by then. A list that would be bulk also waits for such a sample, unless the member has kept up with
+ * bulk before.
+ */
+final class KeysAtMember extends KeyProof {
+
+    private static final long NO_PROOF = -1;
+
+    /** Number of writes from which a list is bulk. */
+    private static final int BULK_WRITES = PushQueue.BULK_BYTES / HashedWrite.BYTES;
+
+    /** Number of writes that one repair pushes at most. */
+    private static final int REPAIRED_WRITES = DigestRequest.Writes.MOST;
+
+    /** What the member may be sent next. */
+    private enum Allowance {
+        /** A sample: it has not confirmed the last list, or was late in the last proof. */
+        SAMPLE,
+        /** A list, unless that would be bulk. */
+        SHORT_LIST,
+        ANY_LIST
+    }
+
+    private Allowance allowance = Allowance.SHORT_LIST;
+
+    /** Whether a list of the running proof has timed out. */
+    private boolean wasLate;
+
+    /** Whether a proof has had bulk to confirm since the member was last late. */
+    private boolean hasKeptUpWithBulk;
+
+    /** The writes that the last complete list has shown the member to lack, and that have not been pushed since. */
+    private final Deque<HashedWrite> unrepaired = new ArrayDeque<>();
+
+    /** The position in the replica's {@link WrittenKeys} when the last proof began. */
+    private long writeLogPosition = NO_PROOF;
+
+    KeysAtMember(NodeId self, OpenTopic topic) {
+        super(self, topic);
+    }
+
+    /** If the replica does not remember all keys that were written since the last proof, all are compared again. */
+    @Override
+    void onBegin() {
+        WrittenKeys writeLog = replica.heldWrites().writtenKeys();
+        comparedUpTo = 0;
+        if (writeLogPosition != NO_PROOF && writeLog.forEachSince(writeLogPosition, this::addLastWriteOf)) {
+            comparedUpTo = KeyRanges.POSITIONS;
+        }
+        writeLogPosition = writeLog.mark();
+        if (wasLate) {
+            allowance = Allowance.SAMPLE;
+            hasKeptUpWithBulk = false;
+        } else {
+            allowance = hasKeptUpWithBulk ? Allowance.ANY_LIST : Allowance.SHORT_LIST;
+        }
+        hasKeptUpWithBulk |= missingWrites.size() >= BULK_WRITES;
+        wasLate = false;
+        unrepaired.clear();
+    }
+
+    private void addLastWriteOf(long keyHash) {
+        missingWrites.computeIfAbsent(keyHash, replica.heldWrites()::lastWriteOf);
+    }
+
+    @Override
+    void discardEvidence() {
+        super.discardEvidence();
+        writeLogPosition = NO_PROOF;
+    }
+
+    @Override
+    List<HashedWrite> missingIn(KeyRanges page, KeyFindings findings) {
+        return KeyComparison.writesMissingAtPeer(replica, page, findings);
+    }
+
+    /**
+     * A sample comes with the checksum of the state, which the member compares when it has all writes of the sample.
+     */
+    @Override
+    ReceiptRequest createListRequest(long number, int maxBytes, boolean isRetry) {
+        if (isRetry) {
+            wasLate = true;
+            removeWritesNoLongerHeld();
+        }
+        boolean isSample = needsSample();
+        allowance = Allowance.SAMPLE;
+        return isSample
+                ? checksumRequest(number, KeyComparison.firstThatFit(sample(), maxBytes))
+                : listRequest(number, KeyComparison.firstThatFit(missingWrites.values(), maxBytes));
+    }
+
+    private boolean needsSample() {
+        return switch (allowance) {
+            case SAMPLE -> missingWrites.size() > SAMPLE_WRITES;
+            case SHORT_LIST -> missingWrites.size() >= BULK_WRITES;
+            case ANY_LIST -> false;
+        };
+    }
+
+    @Override
+    void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings) {
+        if (receipt == Receipt.HELD) {
+            allowance = Allowance.ANY_LIST;
+        }
+        if (request.ranges() == null) {
+            unrepaired.clear();
+            BitSet lacked = findings.marked();
+            for (int i = 0; i < request.writes().size(); i++) {
+                if (lacked.get(i)) {
+                    unrepaired.add(request.writes().get(i));
+                } else {
+                    missingWrites.remove(request.writes().get(i).keyHash());
+                }
+            }
+        } else if (findings.comparedUpTo() == KeyRanges.POSITIONS) {
+            missingWrites.clear();
+        } else if (receipt == Receipt.HELD) {
+            request.writes().forEach(write -> missingWrites.remove(write.keyHash()));
+        }
+    }
+
+    /**
+     * Stops waiting for writes that will never reach the member, because this node has purged them, or has written them
+     * again with another version after a clock fault. Also updates the ended flag of the remaining writes.
+     */
+    private void removeWritesNoLongerHeld() {
+        missingWrites.values().removeIf(write -> !topic.holds(withoutEndedFlag(write)));
+        missingWrites.replaceAll((keyHash, write) -> replica.heldWrites().toHashedWrite(keyHash, write.version()));
+    }
+
+    /**
+     * Starts an exchange, unless a missing write lies behind a gap on this node, so that no digest shows it. Its writer
+     * may have crashed, so the writes that the member is known to lack are then pushed. A sample is only offered: if it
+     * overtook the other writes, its confirmation would say nothing about them.
+     */
+    @Override
+    public void repair(NodeId member, WriteTransfer transfer) {
+        if (missingWrites.values().stream().noneMatch(this::isBehindGap)) {
+            transfer.compare(member, topic);
+            return;
+        }
+        List<HashedWrite> next = new ArrayList<>();
+        while (!unrepaired.isEmpty() && next.size() < REPAIRED_WRITES) {
+            next.add(unrepaired.remove());
+        }
+        if (next.isEmpty()) {
+            transfer.offer(member, topic, sample());
+        } else {
+            transfer.push(member, topic, next);
+        }
+    }
+
+    private boolean isBehindGap(HashedWrite write) {
+        return write.version().timestamp() > replica.watermark(write.version().origin());
+    }
+}

@@ -1,0 +1,106 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.Fingerprint;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.stream.StreamSupport;
+
+/** The {@link CatchUp} in which peers receive what this node held at the start, for a {@link Handover}. */
+final class OutboundCatchUp extends CatchUp {
+
+    /**
+     * A peer that is behind is asked again after 1, 2, 4... ms, up to this time: only its digest shows its progress.
+     */
+    private static final long MAX_PAUSE_MILLIS = 250;
+
+    private final KnownNodes nodes;
+    private final Fingerprint startFingerprint;
+    private final Digest startDigest;
+
+    OutboundCatchUp(Wait wait, TopicWaits waits, Roster roster, KnownNodes nodes, WriteTransfer transfer, Poll keys) {
+        super(wait, waits, roster, transfer, keys);
+        this.nodes = nodes;
+        startFingerprint = replica.fingerprint();
+        startDigest = replica.digest();
+    }
+
+    /** Equal states help only if they are not older than the start. */
+    @Override
+    boolean isConclusive(PeerState state) {
+        return !state.showsNoDifference()
+                || state.askedMillis() > startMillis
+                || startFingerprint.equals(state.comparedFingerprint());
+    }
+
+    /** A divergence with a peer that cannot compare keys is left to the exchanges, which repair it. */
+    @Override
+    boolean isCovered(NodeId peer, PeerState state) {
+        if (state.isDiverged()) {
+            return nodes.capabilitiesOf(peer).comparesKeys();
+        }
+        return state.showsNoDifference()
+                || replica.originsAhead(Objects.requireNonNull(state.digest()))
+                        .where((origin, theirs) ->
+                                theirs < startDigest.watermark(origin) && (theirs > 0 || !mayBeRetired(origin)))
+                        .isEmpty();
+    }
+
+    /**
+     * Returns whether a peer may have removed an origin from its digest for good: its node is gone, and has left no
+     * value that readers see. The comparison of keys then decides about its deletes.
+     */
+    private boolean mayBeRetired(NodeId origin) {
+        return topic.isOriginAbsent(origin) && !replica.showsValueOf(origin);
+    }
+
+    @Override
+    boolean needsComparison(PeerState state) {
+        return !replica.holdsEvents() && !state.showsNoDifference();
+    }
+
+    /** A peer that is full shows that by its digest, or by its receipt. */
+    @Override
+    boolean exceedsLimits(PeerState state) {
+        return false;
+    }
+
+    @Override
+    boolean isFinal(Receipt receipt) {
+        return receipt == Receipt.HELD || receipt == Receipt.NOT_OPEN;
+    }
+
+    @Override
+    long pauseMillis(int earlierAnswers) {
+        return Math.min(MAX_PAUSE_MILLIS, 1L << Math.min(earlierAnswers, Byte.SIZE));
+    }
+
+    /** Whether this node has written to the topic since the start. */
+    boolean isOutdated() {
+        return replica.watermark(replica.writer()) > startDigest.watermark(replica.writer());
+    }
+
+    /** Returns the number of values that the digest of a peer does not cover; empty if the peer has not answered. */
+    OptionalLong countLackedBy(NodeId id) {
+        PeerState state = stateOf(id);
+        if (state == null) {
+            return isDone(id) || !topic.recipients().contains(id) ? OptionalLong.of(0) : OptionalLong.empty();
+        }
+        if (state.showsNoDifference() || state.isDiverged()) {
+            return OptionalLong.of(0);
+        }
+        Digest digest = Objects.requireNonNull(state.digest());
+        return OptionalLong.of(StreamSupport.stream(replica.liveEntries().spliterator(), false)
+                .filter(entry -> entry.timestamp() > digest.watermark(entry.origin()))
+                .count());
+    }
+
+    @Override
+    boolean isAdvancingAnyway(PeerState state) {
+        return false;
+    }
+}

@@ -1,0 +1,210 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.Agenda;
+import io.fluxgossip.protocol.context.WaitStatus;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.topic.Holders;
+import io.fluxgossip.protocol.topic.Topics;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until this node holds what the other holders of a topic held after it was opened here. It compares the topic
+ * with the connected members, and with the other holders if they are few. If they are many, one inquiry through relays
+ * or a collector replaces those connections. That inquiry is left out for events, and for a topic that has been open
+ * for a minute without a caller, since gossip has brought the writes by then.
+ *
+ * <p>Without other members a topic is ready only if this node is the first of its cluster. The status is {@code
+ * REFUSED} once members have held more than the limits of this node allow, and the note names those limits.
+ */
+final class Readiness implements Wait.Machine {
+
+    /** Time to wait for members that only peers know, and for connections if distant holders are not asked. */
+    private static final long DISCOVERY_MILLIS = 1_000;
+
+    /** Time to wait for members that are alive, but neither connected nor answering through others. */
+    private static final long RECONNECT_MILLIS = 10_000;
+
+    /** Time to wait for a present member whose connection has broken before this node had all of its writes. */
+    private static final long INTERRUPTED_MILLIS = 30_000;
+
+    /** With more open topics, one connection to each holder costs less than an inquiry for each topic. */
+    private static final int MAX_INQUIRIES = 16;
+
+    /** How this node learns what the holders without a connection hold. */
+    private enum Distant {
+        BY_CONNECTING,
+        BY_INQUIRY,
+        BY_GOSSIP
+    }
+
+    private final Wait wait;
+    private final Roster roster;
+    private final ConnectionPool links;
+    private final Topics topics;
+    private final Replica replica;
+    private final Holders holders;
+    private final InboundCatchUp catchUp;
+    private final Supplier<StateQuorum> inquiries;
+
+    /** The members that hold more than fits here. They are stored, since a retry makes the replica forget refusals. */
+    private final Set<NodeId> tooLarge = new HashSet<>();
+
+    private List<String> exceededLimits = List.of();
+    private long askMillis;
+    private long joinedMillis = Agenda.NEVER;
+
+    /** The largest number of members that this node has known, and when it came to know the last of them. */
+    private int discoveredCount;
+
+    private long discoveredMillis;
+
+    /** Whether a caller has begun to wait before members would have been asked anyway. */
+    private boolean isHurried;
+
+    private @Nullable StateQuorum inquiry;
+
+    Readiness(
+            Wait wait,
+            Roster roster,
+            ConnectionPool links,
+            Topics topics,
+            InboundCatchUp catchUp,
+            Supplier<StateQuorum> inquiries,
+            long askAfterMillis) {
+        this.wait = wait;
+        this.roster = roster;
+        this.links = links;
+        this.topics = topics;
+        this.catchUp = catchUp;
+        this.inquiries = inquiries;
+        replica = catchUp.replica;
+        holders = catchUp.topic.holders();
+        askMillis = wait.now() + askAfterMillis;
+        isHurried = askAfterMillis == 0;
+    }
+
+    @Override
+    public void hurry() {
+        askMillis = Math.min(askMillis, wait.now());
+        isHurried = true;
+        wait.wake.run();
+    }
+
+    @Override
+    public WaitStatus advance() {
+        if (!roster.hasJoined()) {
+            return WaitStatus.JOINING;
+        }
+        joinedMillis = Math.min(joinedMillis, wait.now());
+        if (roster.present().size() > discoveredCount) {
+            discoveredCount = roster.present().size();
+            discoveredMillis = wait.now();
+        }
+        boolean mayAsk = wait.isDueElseWakeAt(askMillis);
+        Distant distant = distant(mayAsk);
+        List<NodeId> connected =
+                roster.present().all().stream().filter(links::isConnected).toList();
+        catchUp.advance(distant == Distant.BY_CONNECTING ? holdersAndConnected() : connected, mayAsk);
+        updateTooLarge();
+
+        // A member that has failed may only be cut off.
+        boolean fits = tooLarge.stream()
+                .noneMatch(id -> roster.hasFailed(id) || roster.present().contains(id));
+        boolean isReady = fits && roster.present().isEmpty() && roster.isFirst();
+        if (fits && !connected.isEmpty() && connected.stream().allMatch(catchUp::isDone)) {
+            if (distant == Distant.BY_INQUIRY && mayAsk && isHolderMissing()) {
+                advanceInquiry();
+            }
+            isReady = wait.isDueElseWakeAt(endOfWaitForOthers(distant));
+        }
+        if (isReady) {
+            return WaitStatus.MET;
+        }
+        return exceededLimits.isEmpty() ? WaitStatus.ASKING : WaitStatus.REFUSED;
+    }
+
+    private Distant distant(boolean mayAsk) {
+        if (holders.areFew() || links.canKeep(roster.present().size())) {
+            return Distant.BY_CONNECTING;
+        }
+        if (replica.holdsEvents() || (mayAsk && !isHurried)) {
+            return Distant.BY_GOSSIP;
+        }
+        return topics.size() > MAX_INQUIRIES ? Distant.BY_CONNECTING : Distant.BY_INQUIRY;
+    }
+
+    /** Leaves out the members that the {@link HolderSurvey} is asking, since most of them need no connection. */
+    private List<NodeId> holdersAndConnected() {
+        return roster.present().all().stream()
+                .filter(member ->
+                        links.isConnected(member) || (roster.isAlive(member) && holders.isExpectedToHold(member)))
+                .toList();
+    }
+
+    private boolean isHolderMissing() {
+        return roster.present().all().stream()
+                .anyMatch(member -> roster.isAlive(member) && holders.mayHold(member) && !catchUp.isDone(member));
+    }
+
+    private void advanceInquiry() {
+        if (inquiry == null) {
+            inquiry = inquiries.get();
+            askMillis = wait.now();
+        }
+        // For some seconds after a crash, peers still include the crashed member in their number of members. This node
+        // will never meet that member, so it stops waiting once it has discovered no further one for a while.
+        if (inquiry.isAwaitingUnknownMembers() && wait.isDueElseWakeAt(discoveredMillis + DISCOVERY_MILLIS)) {
+            inquiry.askKnownMembers();
+        }
+        inquiry.advance();
+    }
+
+    private void updateTooLarge() {
+        if (replica.hasRefusedWrites() || tooLarge.stream().anyMatch(catchUp::isDone)) {
+            tooLarge.clear();
+        }
+        if (tooLarge.addAll(catchUp.tooLarge())) {
+            exceededLimits = List.of(replica.capacity().describeExceededLimits());
+        }
+    }
+
+    /** Returns the time until which to wait for members that are unknown, silent, or were interrupted in a transfer. */
+    private long endOfWaitForOthers(Distant distant) {
+        boolean isAnswerMissing = isHolderMissing() && (inquiry == null || inquiry.isAwaitingAliveMember());
+        long endMillis = roster.unknownCount() > 0 || isAnswerMissing ? joinedMillis + DISCOVERY_MILLIS : 0;
+        if (isAnswerMissing && distant != Distant.BY_GOSSIP) {
+            // Members that were connected or asked at the start have had their time since then.
+            endMillis = (holders.areFew() || links.canKeep(roster.present().size())
+                            ? joinedMillis
+                            : Math.max(joinedMillis, askMillis))
+                    + RECONNECT_MILLIS;
+        }
+        OptionalLong behindMillis = catchUp.lastSeenBehindMillis();
+        return behindMillis.isEmpty() ? endMillis : Math.max(endMillis, behindMillis.getAsLong() + INTERRUPTED_MILLIS);
+    }
+
+    @Override
+    public List<String> notes(WaitStatus status) {
+        return exceededLimits;
+    }
+
+    @Override
+    public boolean followsConnections() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        catchUp.close();
+        Optional.ofNullable(inquiry).ifPresent(StateQuorum::close);
+    }
+}

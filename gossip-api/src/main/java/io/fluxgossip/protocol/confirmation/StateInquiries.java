@@ -1,0 +1,461 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.Agenda;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.KnownNodes;
+import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.message.HashedWrite;
+import io.fluxgossip.protocol.message.MemberReceipts;
+import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether members hold the whole state that this node holds of a topic, or this node holds theirs, even while
+ * writes continue. Such a check is an <i>inquiry</i>, and {@link Inquiry} is its direction.
+ *
+ * <p>For each topic, direction and member there is one {@link MemberInquiry}. It has one request in flight at a time,
+ * repeats it, and has missing writes transferred. Its {@link StateProof} creates the requests and collects the
+ * evidence. A proof is valid for the polls that were there when it began, so callers that wait at once share their
+ * messages:
+ *
+ * <pre>
+ *           a proof begins              it is complete
+ * WAITING ─────────────────► PROVING ──────────────────► PROVEN
+ *                               ▲──────────────────────────┘ the member has lost what it confirmed
+ * </pre>
+ */
+final class StateInquiries {
+
+    /**
+     * Shortest time after which a request is repeated if the member has refused writes, or lacks writes that are not
+     * pushed. No quick progress is expected then, and the member answers again by itself when it has the writes.
+     */
+    private static final long SLOW_RETRY_MILLIS = 1_000;
+
+    /**
+     * The retry delay, 200 ms in a local network, doubles after each series of this many retries, at most {@link
+     * #MAX_DOUBLINGS} times.
+     */
+    private static final int RETRIES_PER_DOUBLING = 10;
+
+    private static final int MAX_DOUBLINGS = 4;
+
+    /** Number of exchange intervals after which a write is late if the topic does not push. */
+    private static final int LATE_INTERVALS = 10;
+
+    /** Shortest time between two retries while bulk is crossing the line. */
+    private static final long BUSY_RETRY_MILLIS = 5_000;
+
+    /** Time after which an answer is lost although bulk is crossing the line. */
+    private static final long BUSY_ANSWER_MILLIS = 30_000;
+
+    private enum Phase {
+        WAITING,
+        PROVING,
+        PROVEN
+    }
+
+    /** @param isCollector whether the member is also asked for the receipts of all others */
+    record Subject(String topic, Inquiry direction, boolean isCollector, NodeId member) {}
+
+    private final CoreContext context;
+    private final Roster roster;
+    private final KnownNodes nodes;
+    private final ConnectionPool links;
+    private final WriteTransfer transfer;
+    private final Agenda agenda;
+    private final ReceiptRouter router;
+    private final Map<Subject, MemberInquiry> inquiries = new LinkedHashMap<>();
+
+    StateInquiries(
+            CoreContext context,
+            Roster roster,
+            KnownNodes nodes,
+            ConnectionPool links,
+            WriteTransfer transfer,
+            Agenda agenda,
+            ReceiptRouter router) {
+        this.context = context;
+        this.roster = roster;
+        this.nodes = nodes;
+        this.links = links;
+        this.transfer = transfer;
+        this.agenda = agenda;
+        this.router = router;
+    }
+
+    /** Returns a poll whose answers apply to the state at the time at which a member is asked, or to a later one. */
+    Poll poll(TopicWaits topic, Inquiry direction, Runnable onChange) {
+        return new StatePoll(topic, direction, /* isCollection= */ false, onChange);
+    }
+
+    /** Returns a poll that also requests the result of a {@link Collector}. */
+    StatePoll collection(TopicWaits topic, Inquiry direction, Runnable onChange) {
+        return new StatePoll(topic, direction, /* isCollection= */ true, onChange);
+    }
+
+    /** A poll about the whole state of a topic. */
+    final class StatePoll extends Poll {
+        private final TopicWaits topic;
+        private final Function<NodeId, Subject> subjects;
+
+        /** The receipts that came with the last confirmation of a collector; null if none did. */
+        private @Nullable MemberReceipts collected;
+
+        private StatePoll(TopicWaits topic, Inquiry direction, boolean isCollection, Runnable onChange) {
+            super(onChange);
+            this.topic = topic;
+            this.subjects = member -> new Subject(topic.open.name(), direction, isCollection, member);
+        }
+
+        @Nullable
+        MemberReceipts collected() {
+            return collected;
+        }
+
+        @Override
+        void start(NodeId member) {
+            inquiries
+                    .computeIfAbsent(subjects.apply(member), subject -> new MemberInquiry(subject, topic))
+                    .add(this);
+        }
+
+        @Override
+        void stop(NodeId member) {
+            Optional.ofNullable(inquiries.get(subjects.apply(member))).ifPresent(inquiry -> inquiry.remove(this));
+        }
+    }
+
+    private Stream<MemberInquiry> inquiriesOf(NodeId member, String topic) {
+        return Stream.of(Inquiry.values())
+                .flatMap(direction -> Stream.of(
+                        new Subject(topic, direction, false, member), new Subject(topic, direction, true, member)))
+                .map(inquiries::get)
+                .filter(Objects::nonNull);
+    }
+
+    void onTopicClosedAt(NodeId member, String topic) {
+        inquiriesOf(member, topic)
+                .filter(inquiry -> inquiry.subject.direction() == Inquiry.MEMBER_HOLDS_OURS
+                        && inquiry.receipt() != Receipt.NOT_OPEN)
+                .forEach(MemberInquiry::restart);
+    }
+
+    /** Passes the digest of a member to the proof that has asked for it. Without one, nothing is missing. */
+    void onPeerState(NodeId member, String topic, PeerState state) {
+        MemberInquiry inquiry = inquiries.get(new Subject(topic, Inquiry.WE_HOLD_MEMBERS, false, member));
+        if (inquiry != null && state.askedMillis() >= inquiry.digestAskedMillis) {
+            inquiry.proof.applyDigest(Objects.requireNonNullElse(state.digest(), Digest.EMPTY));
+            inquiry.advance();
+        }
+    }
+
+    void removeAll(Predicate<Subject> condition) {
+        inquiries.values().stream()
+                .filter(inquiry -> condition.test(inquiry.subject))
+                .toList()
+                .forEach(MemberInquiry::discard);
+    }
+
+    /** The inquiry about one topic, in one direction, with one member. It runs one proof after the other. */
+    private final class MemberInquiry {
+        private final Subject subject;
+        private final NodeId member;
+        private final TopicWaits waits;
+        private final OpenTopic topic;
+        private StateProof proof;
+        private final Map<StatePoll, Phase> polls = new LinkedHashMap<>();
+        private final Agenda.Task retry = agenda.task(this::retry);
+        private final Runnable checkArrivals = this::checkArrivals;
+
+        /** A proof stays unfinished when its polls are closed, and is finished before the next one begins. */
+        private boolean isProofRunning;
+
+        /** Null if no request is in flight. */
+        private ReceiptRouter.@Nullable Question question;
+
+        private long digestAskedMillis = Agenda.NEVER;
+        private int retriesSinceProgress;
+        private long progressMillis;
+        private long sentMillis;
+        private long proofStartWallMillis;
+
+        MemberInquiry(Subject subject, TopicWaits waits) {
+            this.subject = subject;
+            this.member = subject.member();
+            this.waits = waits;
+            this.topic = waits.open;
+            this.proof = withCollectionIfAsked(StateProof.of(
+                    context.self(),
+                    topic,
+                    subject.direction(),
+                    () -> transfer.isReceivingOlderThan(topic, proofStartWallMillis)));
+        }
+
+        private StateProof withCollectionIfAsked(StateProof direct) {
+            return subject.isCollector()
+                    ? new ProofWithCollection(direct, context.self(), topic.name(), subject.direction())
+                    : direct;
+        }
+
+        private Receipt receipt() {
+            return question == null ? Receipt.NO_ANSWER : question.receipt();
+        }
+
+        private boolean isAwaited() {
+            return polls.containsValue(Phase.WAITING) || polls.containsValue(Phase.PROVING);
+        }
+
+        void add(StatePoll poll) {
+            boolean wasAwaited = isAwaited();
+            polls.put(poll, Phase.WAITING);
+            if (receipt() == Receipt.NOT_OPEN) {
+                restart(); // The member may have opened the topic since it answered.
+            } else if (!wasAwaited && isAnswerExpected()) {
+                retry.runAt(sentMillis + router.answerMillis());
+            } else if (!wasAwaited) {
+                advance();
+            }
+        }
+
+        /** Whether the request for an earlier poll is so recent that a new one would only make its answer worthless. */
+        private boolean isAnswerExpected() {
+            return question != null
+                    && !receipt().isRefusal()
+                    && question.sentTo.stream().allMatch(links::isConnected)
+                    && context.nowMillis() < sentMillis + router.answerMillis();
+        }
+
+        /** The evidence that a member holds this node's writes is kept for the next poll. */
+        void remove(StatePoll poll) {
+            polls.remove(poll);
+            if (polls.isEmpty() && subject.direction() == Inquiry.WE_HOLD_MEMBERS) {
+                discard();
+            }
+        }
+
+        void discard() {
+            endRequest();
+            inquiries.remove(subject);
+        }
+
+        /** Discards all evidence and begins a new proof, because the member has closed or reopened the topic. */
+        void restart() {
+            proof.restart();
+            isProofRunning = true;
+            polls.keySet().stream()
+                    .filter(poll -> poll.answerOf(member) == Receipt.HELD)
+                    .forEach(poll -> poll.record(member, Receipt.NO_ANSWER));
+            polls.replaceAll((poll, phase) -> Phase.PROVING);
+            advance();
+        }
+
+        /**
+         * Ends the current request and takes the next step: waits for writes to arrive here, or reports a complete
+         * proof. Then, if a poll still waits, sends the next request, of a new proof if none is running.
+         */
+        void advance() {
+            endRequest();
+            proof.removeArrived();
+            if (proof.isAwaitingArrivals()) {
+                awaitArrivals();
+                return;
+            }
+            retriesSinceProgress = 0;
+            progressMillis = context.nowMillis();
+            if (isProofRunning && proof.isComplete()) {
+                isProofRunning = false;
+                polls.replaceAll(this::confirm);
+            }
+            if (isAwaited()) {
+                if (!isProofRunning) {
+                    isProofRunning = true;
+                    polls.replaceAll((poll, phase) -> phase == Phase.WAITING ? Phase.PROVING : phase);
+                    proofStartWallMillis = context.wallMillis();
+                    proof.begin();
+                }
+                send();
+            }
+        }
+
+        private Phase confirm(StatePoll poll, Phase phase) {
+            if (phase != Phase.PROVING) {
+                return phase;
+            }
+            poll.collected = proof.collected();
+            poll.record(member, Receipt.HELD);
+            return Phase.PROVEN;
+        }
+
+        private Stream<StatePoll> waitingPolls() {
+            return polls.keySet().stream().filter(poll -> polls.get(poll) != Phase.PROVEN);
+        }
+
+        /** Passes on the reason for a delay. */
+        private void report(Receipt reason) {
+            waitingPolls().forEach(poll -> poll.record(member, reason));
+        }
+
+        /**
+         * Waits for the member's writes that this node lacks. They are left to arrive by push, and fetched only if they
+         * are late. If the topic does not push and the member is connected, they are fetched at once.
+         */
+        private void awaitArrivals() {
+            Collection<HashedWrite> missing = proof.removeAllArrived();
+            report(
+                    missing.isEmpty()
+                            ? Receipt.BEHIND
+                            : topic.reasonForLacking(missing.iterator().next(), member));
+            if (retriesSinceProgress > 0 || (!topic.mode().pushes() && links.isConnected(member))) {
+                transfer.fetch(member, topic, missing);
+            }
+            waits.awaitChange(checkArrivals);
+            scheduleRetry(0);
+        }
+
+        private void checkArrivals() {
+            proof.removeArrived();
+            if (proof.isAwaitingArrivals()) {
+                waits.awaitChange(checkArrivals);
+            } else {
+                advance();
+            }
+        }
+
+        /** Sends the request that the proof needs next, or repeats the unanswered one. */
+        private void send() {
+            sentMillis = context.nowMillis();
+            if (proof.needsDigest()) {
+                digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
+                transfer.compare(member, topic);
+            } else {
+                (question == null || question.receipt() != Receipt.NO_ANSWER ? newQuestion() : question).send();
+            }
+            scheduleRetry(0);
+        }
+
+        /** A member that may not read the topic gets an empty request, which reveals no keys. */
+        private ReceiptRouter.Question newQuestion() {
+            Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
+            long number = router.nextNumber();
+            int maxBytes = KeyComparison.maxListBytes(context, links.up(member));
+            ReceiptRequest request = topic.mayRead(member)
+                    ? proof.createRequest(number, maxBytes, /* isRetry= */ retriesSinceProgress > 0)
+                    : new ReceiptRequest(number, topic.name(), context.self(), 0);
+            question = router.new Question(member, topic, request, this::onAnswer);
+            return question;
+        }
+
+        private void endRequest() {
+            Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
+            question = null;
+            digestAskedMillis = Agenda.NEVER;
+            retry.cancel();
+            waits.cancel(checkArrivals);
+        }
+
+        private boolean isLineBusy() {
+            return proof.isAwaitingArrivals()
+                    ? transfer.isReceiving(topic)
+                    : question != null && question.sentTo.stream().anyMatch(transfer::isLineBusy);
+        }
+
+        private void onAnswer(ReceiptAnswer answer) {
+            if (answer.receipt() == Receipt.NOT_OPEN) {
+                // The answer is older than a poll that has come since, and revokes earlier confirmations.
+                if (polls.containsValue(Phase.WAITING) || polls.containsValue(Phase.PROVEN)) {
+                    restart();
+                } else {
+                    awaitMember(Receipt.NOT_OPEN);
+                }
+                return;
+            }
+            if (!topic.mayRead(member)) {
+                awaitMember(Receipt.FORBIDDEN);
+            } else if (!proof.usesWatermarks() && !nodes.capabilitiesOf(member).comparesKeys()) {
+                proof = withCollectionIfAsked(WatermarkProof.of(context.self(), topic, subject.direction()));
+                restart();
+            } else if (proof.isFromAnotherReplica(answer)) {
+                restart();
+            } else {
+                onEvidence(answer);
+            }
+            // A member keeps only the latest request about the whole state, so other inquiries may get no new answer.
+            inquiriesOf(member, topic.name())
+                    .filter(other -> other.receipt() == Receipt.NOT_OPEN)
+                    .forEach(MemberInquiry::restart);
+        }
+
+        private void onEvidence(ReceiptAnswer answer) {
+            // If this node is the one that waits, a negative answer only names writes that need not be awaited.
+            boolean isMemberBehind = answer.receipt() != Receipt.HELD && !proof.isAwaitingArrivals();
+            if ((answer.receipt() == Receipt.HELD && !proof.isAwaitingArrivals()) || proof.isCollecting()) {
+                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+            }
+            proof.applyAnswer(Objects.requireNonNull(question).request, answer);
+            if (isMemberBehind) {
+                awaitMember(answer.receipt());
+                return;
+            }
+            if (!proof.isComplete()) {
+                report(Receipt.BEHIND);
+            }
+            advance();
+        }
+
+        /** Reports why the member cannot confirm the request, which stays open for a further answer. */
+        private void awaitMember(Receipt reason) {
+            report(reason);
+            scheduleRetry(reason.isRefusal() || !topic.mode().pushes() ? SLOW_RETRY_MILLIS : 0);
+        }
+
+        /** Retries with backoff, but not before the usual time for an answer, or for a collector's next round. */
+        private void scheduleRetry(long minDelayMillis) {
+            int doublings = Math.min(MAX_DOUBLINGS, retriesSinceProgress / RETRIES_PER_DOUBLING);
+            long roundMillis =
+                    proof.isCollecting() ? Inquiry.pauseMillis(roster.present().size()) : 0;
+            retry.runIn(roundMillis + (Math.max(minDelayMillis, router.answerMillis()) << doublings));
+        }
+
+        /**
+         * Also sends the writes that the member lacks after their usual time: they were lost, or no node sends them.
+         */
+        private void retry() {
+            if (!isAwaited()) {
+                return;
+            }
+            if (proof.isAwaitingArrivals() && transfer.isReceiving(topic)) {
+                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+            }
+            boolean isUnanswered = question != null && receipt() == Receipt.NO_ANSWER;
+            long patienceMillis = isUnanswered ? BUSY_ANSWER_MILLIS : BUSY_RETRY_MILLIS;
+            if (isLineBusy() && context.nowMillis() - sentMillis < patienceMillis) {
+                scheduleRetry(0);
+                return;
+            }
+            retriesSinceProgress++;
+            long usualDelayMillis =
+                    topic.mode().pushes() ? topic.windowMillis(true) : LATE_INTERVALS * topic.intervalMillis();
+            boolean isBehind = receipt() == Receipt.BEHIND || receipt() == Receipt.GAP;
+            if (isBehind && context.nowMillis() - progressMillis > usualDelayMillis) {
+                proof.repair(member, transfer);
+            }
+            send();
+        }
+    }
+}

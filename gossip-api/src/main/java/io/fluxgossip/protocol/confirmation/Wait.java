@@ -1,0 +1,144 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.Agenda;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.WaitStatus;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One call of the node. It runs the {@link Machine} of its goal after each event, and reports the progress. */
+final class Wait {
+
+    /** Stands for no time limit. */
+    static final long NEVER_LATE = Long.MAX_VALUE / 2;
+
+    /** Shortest time between two reports that a call is late. */
+    private static final long MIN_REPEAT_MILLIS = 1_000;
+
+    /** The steps toward a goal. It runs after each change of the members, and when it has asked to be woken. */
+    interface Machine {
+        /** Takes all steps that are possible now. */
+        WaitStatus advance();
+
+        default Map<NodeId, Receipt> receipts() {
+            return Map.of();
+        }
+
+        /** Returns details of the status, as texts for people. */
+        default List<String> notes(WaitStatus status) {
+            return List.of();
+        }
+
+        /** Returns the topics that a handover has found no other holder for. */
+        default List<String> lastCopies(WaitStatus status) {
+            return List.of();
+        }
+
+        /** Returns the time at which the call is late because nothing has happened. */
+        default long idleMillis() {
+            return Agenda.NEVER;
+        }
+
+        /** Whether the machine also runs when a connection opens or closes. */
+        default boolean followsConnections() {
+            return false;
+        }
+
+        /** Begins to ask members at once, if the machine has been relying on the regular exchanges. */
+        default void hurry() {}
+
+        /** Stops asking members. */
+        default void close() {}
+    }
+
+    /** Creates the machine, when the topic is open. */
+    @FunctionalInterface
+    interface Plan {
+        Machine begin(Machines machines, Wait wait, TopicWaits topic);
+    }
+
+    private static final Machine TOPIC_NOT_OPEN = () -> WaitStatus.BEHIND;
+
+    final long call;
+    final String topic;
+
+    /** Runs the machine at the end of this input. */
+    final Runnable wake;
+
+    private final CoreContext context;
+    private final Machines machines;
+    private final Goal goal;
+    private Machine machine = TOPIC_NOT_OPEN;
+    private long lateMillis;
+
+    private final Agenda.Task task;
+
+    private Effect.@Nullable Progress lastReport;
+
+    Wait(CoreContext context, Agenda agenda, Machines machines, long call, Goal goal) {
+        this.context = context;
+        this.machines = machines;
+        this.call = call;
+        this.goal = goal;
+        this.topic = goal.topic();
+        task = agenda.task(this::run);
+        wake = task::runSoon;
+        lateMillis = context.nowMillis() + goal.lateAfterMillis();
+        wake.run();
+    }
+
+    Machine machine() {
+        return machine;
+    }
+
+    /** Returns the next time at which the call is reported as late. */
+    long lateMillis() {
+        return lateMillis;
+    }
+
+    long now() {
+        return context.nowMillis();
+    }
+
+    /** Runs the machine at a time, unless it runs before. */
+    void wakeAt(long millis) {
+        task.runAt(millis < NEVER_LATE ? millis : Agenda.NEVER);
+    }
+
+    /** Returns whether a time has come. If it has not, this also has the machine run again by then. */
+    boolean isDueElseWakeAt(long millis) {
+        if (millis > now()) {
+            wakeAt(millis);
+        }
+        return millis <= now();
+    }
+
+    private void run() {
+        if (machine == TOPIC_NOT_OPEN) {
+            machine = machines.of(goal, this).orElse(TOPIC_NOT_OPEN);
+        }
+        WaitStatus status = machine.advance();
+        boolean isLate = isDueElseWakeAt(Math.min(lateMillis, machine.idleMillis()));
+        if (isLate) {
+            lateMillis = now() + Math.max(MIN_REPEAT_MILLIS, goal.lateAfterMillis());
+            wakeAt(lateMillis);
+        }
+        if (isLate || status.isOutcome() || goal.reportsEachChange()) {
+            Effect.Progress report = new Effect.Progress(
+                    call, status, isLate, machine.receipts(), machine.notes(status), machine.lastCopies(status));
+            if (isLate || !report.equals(lastReport)) {
+                context.add(report);
+            }
+            lastReport = report;
+        }
+    }
+
+    void close() {
+        machine.close();
+        task.cancel();
+    }
+}

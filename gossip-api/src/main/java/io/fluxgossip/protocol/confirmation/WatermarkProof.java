@@ -1,0 +1,142 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.Digest;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Receipt;
+import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
+import io.fluxgossip.protocol.message.Message.ReceiptRequest;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Shows only that the target has reached the watermarks of the source. It is used for event topics, and for members
+ * that cannot compare keys.
+ */
+abstract class WatermarkProof extends DirectProof {
+
+    /** The watermarks of the source that the target is not known to have reached, by origin. */
+    final NavigableMap<NodeId, Long> missing = new TreeMap<>();
+
+    private WatermarkProof(NodeId self, OpenTopic topic) {
+        super(self, topic);
+    }
+
+    static WatermarkProof of(NodeId self, OpenTopic topic, Inquiry direction) {
+        return direction == Inquiry.MEMBER_HOLDS_OURS ? new AtMember(self, topic) : new Here(self, topic);
+    }
+
+    @Override
+    public final boolean usesWatermarks() {
+        return true;
+    }
+
+    @Override
+    void discardEvidence() {
+        missing.clear();
+    }
+
+    @Override
+    final void onEvidence(ReceiptRequest request, ReceiptAnswer answer) {
+        if (answer.receipt() == Receipt.HELD) {
+            missing.remove(request.origin(), request.upTo());
+        }
+    }
+
+    /** Lowers the missing watermarks of origins that the source has removed from its digest meanwhile. */
+    final void limitTo(Digest ofSource) {
+        missing.replaceAll((origin, watermark) -> Math.min(watermark, ofSource.watermark(origin)));
+    }
+
+    /** Asks the member about one watermark after the other, of those that have advanced since the last proof. */
+    private static final class AtMember extends WatermarkProof {
+
+        private Digest digestAtBegin = Digest.EMPTY;
+
+        AtMember(NodeId self, OpenTopic topic) {
+            super(self, topic);
+        }
+
+        @Override
+        void onBegin() {
+            Digest current = replica.heldWrites().requiredWatermarks();
+            missing.putAll(current.where((origin, watermark) -> watermark > digestAtBegin.watermark(origin))
+                    .watermarks());
+            digestAtBegin = current;
+        }
+
+        @Override
+        void discardEvidence() {
+            super.discardEvidence();
+            digestAtBegin = Digest.EMPTY;
+        }
+
+        @Override
+        public boolean isComplete() {
+            return hasAnswer() && missing.isEmpty();
+        }
+
+        @Override
+        public ReceiptRequest createRequest(long number, int maxBytes, boolean isRetry) {
+            if (isRetry) {
+                limitTo(replica.heldWrites().requiredWatermarks());
+            }
+            Map.Entry<NodeId, Long> first = missing.firstEntry();
+            return first == null
+                    ? listRequest(number, List.of())
+                    : new ReceiptRequest(number, topic.name(), first.getKey(), first.getValue());
+        }
+    }
+
+    /** Waits until this node has reached the first digest that the member sends during the proof. */
+    private static final class Here extends WatermarkProof {
+
+        private boolean hasDigest;
+
+        Here(NodeId self, OpenTopic topic) {
+            super(self, topic);
+        }
+
+        @Override
+        void onBegin() {
+            hasDigest = false;
+        }
+
+        @Override
+        public boolean isComplete() {
+            return hasAnswer() && hasDigest && missing.isEmpty();
+        }
+
+        @Override
+        public ReceiptRequest createRequest(long number, int maxBytes, boolean isRetry) {
+            return listRequest(number, List.of());
+        }
+
+        @Override
+        public boolean needsDigest() {
+            return hasAnswer();
+        }
+
+        @Override
+        public void applyDigest(Digest theirs) {
+            if (!hasDigest) {
+                missing.putAll(theirs.watermarks());
+                hasDigest = true;
+            }
+            limitTo(theirs);
+        }
+
+        @Override
+        public boolean isAwaitingArrivals() {
+            return !missing.isEmpty();
+        }
+
+        @Override
+        public void removeArrived() {
+            missing.entrySet().removeIf(wanted -> replica.watermark(wanted.getKey()) >= wanted.getValue());
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Finds out who holds which writes, for acknowledgements, converged states, readiness and handovers. */
-@NullMarked
-package io.fluxgossip.protocol.receipt;
-
-import org.jspecify.annotations.NullMarked;
