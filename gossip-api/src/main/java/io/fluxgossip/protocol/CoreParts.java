@@ -18,8 +18,8 @@ import io.fluxgossip.protocol.exchange.AgreementTracker;
 import io.fluxgossip.protocol.exchange.DivergenceRepairs;
 import io.fluxgossip.protocol.exchange.ExchangeInitiator;
 import io.fluxgossip.protocol.exchange.ExchangeResponder;
+import io.fluxgossip.protocol.exchange.ExchangeWriteTransfer;
 import io.fluxgossip.protocol.exchange.HolderReports;
-import io.fluxgossip.protocol.exchange.LackingWrites;
 import io.fluxgossip.protocol.exchange.PeerSyncs;
 import io.fluxgossip.protocol.exchange.PushReceiver;
 import io.fluxgossip.protocol.exchange.Receiver;
@@ -36,7 +36,7 @@ import io.fluxgossip.protocol.membership.PeerSelection;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.store.Replica;
-import io.fluxgossip.protocol.topic.Denials;
+import io.fluxgossip.protocol.topic.NotOpenReplies;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.random.RandomGenerator;
@@ -93,18 +93,18 @@ final class CoreParts {
         DivergenceRepairs repairs = new DivergenceRepairs(context);
 
         // Which members hold a write
-        WriteTransfer transfer = new LackingWrites(context, peers, syncs, repairs, outbox);
-        Denials denials = new Denials(node -> peers.contains(node) || nodes.contains(node));
+        WriteTransfer transfer = new ExchangeWriteTransfer(context, peers, syncs, repairs, outbox);
+        NotOpenReplies notOpenReplies = new NotOpenReplies(node -> peers.contains(node) || nodes.contains(node));
         confirmations = new Confirmations(
                 context,
                 topics,
-                membership.roster(),
+                membership.quorumMembers(),
                 nodes,
                 links,
                 outbox,
                 transfer,
                 roundTrips,
-                denials,
+                notOpenReplies,
                 this::onNotOpenAt);
         agreement = new AgreementTracker(context, links);
 
@@ -115,13 +115,13 @@ final class CoreParts {
                 topics,
                 links,
                 nodes,
-                membership.roster(),
+                membership.quorumMembers(),
                 selection,
                 outbox,
                 pushTargets,
                 syncs,
                 confirmations.writes());
-        holderReports = new HolderReports(peers, nodes, topics, links, denials, pushScheduler, confirmations);
+        holderReports = new HolderReports(peers, nodes, topics, links, notOpenReplies, pushScheduler, confirmations);
         rounds = new Rounds(context, topics, selection, syncs, pushTargets, holderReports);
         RunApplier runs = new RunApplier(context, clock, membership, pushScheduler, syncs);
         responder = new ExchangeResponder(

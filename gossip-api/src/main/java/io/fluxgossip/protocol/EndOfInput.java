@@ -103,7 +103,7 @@ final class EndOfInput {
 
     void onMembersChanged() {
         parts.peers.departed().stream()
-                .filter(parts.membership.roster()::hasFailed)
+                .filter(parts.membership.quorumMembers()::hasFailed)
                 .forEach(parts.links::onFailed);
         parts.topics.all().forEach(OpenTopic::onMembersChanged);
         parts.holderReports.onMembersChanged();

@@ -11,8 +11,8 @@ import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
-import io.fluxgossip.protocol.confirmation.Arrival;
 import io.fluxgossip.protocol.confirmation.Goal;
+import io.fluxgossip.protocol.confirmation.LocalWriteWait;
 import io.fluxgossip.protocol.context.Backlog;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counters;
@@ -139,12 +139,12 @@ public final class GossipCore {
 
     /** Returns whether this node has no member, and has found out that no other cluster exists. */
     public boolean isFirst() {
-        return parts.membership.roster().isFirst();
+        return parts.membership.quorumMembers().isFirst();
     }
 
     /** Returns whether this node has joined and, at least once, has known all members that its peers know. */
     public boolean hasKnownAllMembers() {
-        return parts.membership.roster().hasKnownAll();
+        return parts.membership.quorumMembers().hasKnownAll();
     }
 
     /** Returns another running node that has this node's name; null if there is none. */
@@ -178,7 +178,7 @@ public final class GossipCore {
 
     /** Returns whether this node holds the write with exactly this version, or has received it if it is an event. */
     public boolean holds(String topic, Version version) {
-        return Arrival.hasArrived(topics.get(topic), version);
+        return LocalWriteWait.hasArrived(topics.get(topic), version);
     }
 
     // Topics
@@ -528,7 +528,7 @@ public final class GossipCore {
             case AGREEMENT_REQUEST -> ifOpen(timer, parts.agreement::onTimer);
             case GARBAGE_COLLECTION -> context.garbageCollection().onTimer(timer.number());
             case EXPIRY -> ifOpen(timer, topic -> topic.expireDue(timer.number()));
-            case ROOM_CHECK -> ifOpen(timer, topic -> topic.room().checkForRefused());
+            case ROOM_CHECK -> ifOpen(timer, topic -> topic.fullTopicPolicy().checkForRefused());
             case RESTORE_OWNED -> ifOpen(timer, parts.syncs::restoreOwnedValues);
             case MEMBER_ROUND -> parts.membership.runRound();
             case PROBE_TIMEOUT -> parts.membership.onProbeTimeout(Objects.requireNonNull(timer.peer()), timer.number());

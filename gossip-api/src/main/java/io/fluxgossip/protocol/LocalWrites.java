@@ -51,7 +51,7 @@ final class LocalWrites {
     }
 
     private Update store(OpenTopic topic, PendingWrite write) {
-        topic.room().checkWrite(write);
+        topic.fullTopicPolicy().checkWrite(write);
         return topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
     }
 

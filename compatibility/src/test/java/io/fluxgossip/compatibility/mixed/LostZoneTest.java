@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Nodes save dials to helpers when many members fail at once. Members that only dial out depend on those helpers. */
+/** Nodes save dials to probers when many members fail at once. Members that only dial out depend on those probers. */
 @Tag("long")
 class LostZoneTest {
 

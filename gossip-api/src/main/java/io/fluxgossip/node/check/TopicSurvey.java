@@ -11,7 +11,7 @@ import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.DroppedErrors;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.protocol.context.Baselines;
+import io.fluxgossip.protocol.context.LegacyPeers;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.Summary;
@@ -113,7 +113,7 @@ public final class TopicSurvey {
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_PAUSE).scheduler(loop.timers()))
                 .timeout(ANSWER_TIMEOUT, loop.timers())
                 .contextWrite(DroppedErrors.logAtDebugLevel())
-                .flatMap(answer -> Baselines.cannotListTopics(answer)
+                .flatMap(answer -> LegacyPeers.cannotListTopics(answer)
                         ? Mono.error(new UnsupportedOperationException())
                         : Mono.just(Objects.requireNonNull(answer.topics())));
     }

@@ -5,7 +5,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Subscribers;
-import io.fluxgossip.protocol.event.Arrivals;
+import io.fluxgossip.protocol.event.RecentEvents;
 import io.fluxgossip.protocol.event.Sender;
 import io.fluxgossip.protocol.event.Senders;
 import io.fluxgossip.protocol.store.Store;
@@ -23,7 +23,7 @@ import reactor.core.CoreSubscriber;
  * the store, and advances its {@link EventPosition}. Events that have expired or were lost before it could read
  * them are reported as one {@link Event.Missed} for each gap.
  *
- * <p>Usually it follows {@link Arrivals}, a bounded log of the latest events of all senders, and so emits events
+ * <p>Usually it follows {@link RecentEvents}, a bounded log of the latest events of all senders, and so emits events
  * in the order of their arrival. At its start, and whenever it has fallen behind that log, it <i>scans</i>
  * instead: it reads the outstanding events of one sender after the other, and then follows the log again. In both
  * cases the events of each sender are in order.
@@ -42,7 +42,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
     private final EventPosition position;
     private final int attachment;
 
-    /** The index of the next element of {@link Arrivals} to read. */
+    /** The index of the next element of {@link RecentEvents} to read. */
     private long nextArrivalIndex;
 
     /** The senders that the current scan has not reached yet; exhausted while the log is followed. */
@@ -81,7 +81,7 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
         this.attachment = position.attach();
         Senders openSenders = senders.get();
         if (openSenders != null) { // Otherwise the topic is not open yet, and nothing has arrived.
-            nextArrivalIndex = openSenders.arrivals().count();
+            nextArrivalIndex = openSenders.recentEvents().count();
             sendersToScan = openSenders.all().iterator();
         }
     }
@@ -112,13 +112,13 @@ final class EventSubscription<T> extends ConflatedSubscription<Event<T>> {
             lastNumberToRead = lastReadable(currentSender);
             return true;
         }
-        Arrivals arrivals = openSenders.arrivals();
-        if (nextArrivalIndex == arrivals.count()) {
+        RecentEvents recentEvents = openSenders.recentEvents();
+        if (nextArrivalIndex == recentEvents.count()) {
             return false;
         }
-        Arrivals.Arrival arrival = arrivals.get(nextArrivalIndex);
+        RecentEvents.Arrival arrival = recentEvents.get(nextArrivalIndex);
         if (arrival == null) { // The log has been overwritten, so a scan begins.
-            nextArrivalIndex = arrivals.count();
+            nextArrivalIndex = recentEvents.count();
             sendersToScan = openSenders.all().iterator();
             return selectNextSender(openSenders);
         }

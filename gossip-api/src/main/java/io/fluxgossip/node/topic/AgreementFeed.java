@@ -10,7 +10,7 @@ import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +134,8 @@ public final class AgreementFeed {
     private Mono<Void> confirmCurrentState() {
         lag.onConfirmationRequested();
         return Mono.when(
-                quorums.awaitQuorum(Inquiry.MEMBER_HOLDS_OURS, Ack.all(), null).doOnSuccess(held -> lag.onConfirmed()),
+                quorums.awaitQuorum(InquiryDirection.MEMBER_HOLDS_OURS, Ack.all(), null)
+                        .doOnSuccess(held -> lag.onConfirmed()),
                 quorums.pauseBetweenInquiries());
     }
 

@@ -12,7 +12,7 @@ import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Moment;
 import io.fluxgossip.node.stream.Moments;
 import io.fluxgossip.node.stream.Subscribers;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,7 +223,8 @@ final class ConvergedStates {
          * failed member returns before the confirmation, this node may lack its writes, so both steps are repeated.
          */
         private Mono<Moment> firstState() {
-            return quorums.awaitQuorum(Inquiry.WE_HOLD_MEMBERS, ack, mode.get().interval())
+            return quorums.awaitQuorum(
+                            InquiryDirection.WE_HOLD_MEMBERS, ack, mode.get().interval())
                     .then(moments.flux().next())
                     .flatMap(candidate -> {
                         if (!isStarted.get()) {
@@ -233,7 +234,7 @@ final class ConvergedStates {
                         return confirm(
                                         candidate,
                                         quorums.awaitQuorum(
-                                                Inquiry.MEMBER_HOLDS_OURS,
+                                                InquiryDirection.MEMBER_HOLDS_OURS,
                                                 ack,
                                                 mode.get().interval()))
                                 .flatMap(state -> hasMemberReturned.getAsBoolean() ? firstState() : Mono.just(state));
@@ -245,7 +246,7 @@ final class ConvergedStates {
             lag.onConfirmationRequested();
             quorums.onInquiry(pace);
             Mono<Void> inquiry = quorums.awaitQuorum(
-                    Inquiry.MEMBER_HOLDS_OURS, ack, mode.get().interval());
+                    InquiryDirection.MEMBER_HOLDS_OURS, ack, mode.get().interval());
             return confirm(candidate, inquiry).map(this::publish).flatMap(this::pauseAfter);
         }
 

@@ -1,6 +1,6 @@
 package io.fluxgossip.node.topic;
 
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 
 /**
  * Decides when a stream of converged states may begin its next inquiry. That is always so after the usual pause. For a
@@ -19,8 +19,8 @@ final class InquiryPace {
      * Records an inquiry that begins now. A large cluster saves no time, since each inquiry costs many messages there.
      */
     void onInquiry(long nowMillis, int memberCount) {
-        long pauseMillis = Inquiry.pauseMillis(memberCount);
-        long shortPauseMillis = Inquiry.shortPauseMillis(memberCount);
+        long pauseMillis = InquiryDirection.pauseMillis(memberCount);
+        long shortPauseMillis = InquiryDirection.shortPauseMillis(memberCount);
         usualMillis = nowMillis + pauseMillis;
         earliestMillis = shortPauseMillis == pauseMillis
                 ? usualMillis

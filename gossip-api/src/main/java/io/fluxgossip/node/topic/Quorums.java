@@ -14,7 +14,7 @@ import io.fluxgossip.node.pipeline.Inlet;
 import io.fluxgossip.protocol.confirmation.Goal;
 import io.fluxgossip.protocol.confirmation.Quorum;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.WaitStatus;
 import java.time.Duration;
 import java.util.Collection;
@@ -73,15 +73,16 @@ public final class Quorums {
      *
      * @param exchangeInterval determines when the log names the members that are late; null for no such warning
      */
-    Mono<Void> awaitQuorum(Inquiry inquiry, Ack ack, @Nullable Duration exchangeInterval) {
+    Mono<Void> awaitQuorum(InquiryDirection direction, Ack ack, @Nullable Duration exchangeInterval) {
         long warningMillis = exchangeInterval == null
                 ? Goal.NEVER_LATE
                 : Math.max(MIN_WARNING_DELAY_MILLIS, WARNING_DELAY_INTERVALS * exchangeInterval.toMillis());
         return awaitWithSameSelection(ack, (quorum, selected) -> {
             long startMillis = loop.now();
             return waits.follow(
-                            Goal.state(topic, inquiry, quorum, selected).lateAfter(warningMillis), inlet::afterOpening)
-                    .doOnNext(progress -> warnIfLate(progress, inquiry, ack, startMillis));
+                            Goal.state(topic, direction, quorum, selected).lateAfter(warningMillis),
+                            inlet::afterOpening)
+                    .doOnNext(progress -> warnIfLate(progress, direction, ack, startMillis));
         });
     }
 
@@ -124,7 +125,7 @@ public final class Quorums {
 
     /** Completes after the minimum time between two inquiries. A stream subscribes to it when it starts an inquiry. */
     Mono<Void> pauseBetweenInquiries() {
-        return waits.pause(Inquiry.pauseMillis(members.presentCount())).publishOn(loop.delivery());
+        return waits.pause(InquiryDirection.pauseMillis(members.presentCount())).publishOn(loop.delivery());
     }
 
     /** Records an inquiry that begins now. */
@@ -170,7 +171,7 @@ public final class Quorums {
         }
     }
 
-    private void warnIfLate(Effect.Progress progress, Inquiry inquiry, Ack ack, long startMillis) {
+    private void warnIfLate(Effect.Progress progress, InquiryDirection direction, Ack ack, long startMillis) {
         assert loop.isWithin();
         if (!progress.isLate() || progress.status() == WaitStatus.MET || loop.now() < nextWarningMillis) {
             return;
@@ -179,7 +180,7 @@ public final class Quorums {
         Quorum quorum = Access.parts(ack, AckParts.class).quorum();
         List<String> late = progress.receipts().entrySet().stream()
                 .filter(member -> member.getValue() != Receipt.HELD && quorum.countsWith(member.getValue()))
-                .map(member -> member.getKey().name() + " (" + reason(inquiry, member.getValue()) + ")")
+                .map(member -> member.getKey().name() + " (" + reason(direction, member.getValue()) + ")")
                 .toList();
         int unnamed = late.size() - MAX_MEMBERS_IN_WARNING;
         String named = late.isEmpty()
@@ -198,8 +199,8 @@ public final class Quorums {
     }
 
     /** Explains for the log why an inquiry has not succeeded with a member. */
-    private static String reason(Inquiry inquiry, Receipt receipt) {
-        String lacking = inquiry == Inquiry.MEMBER_HOLDS_OURS ? "it" : "this node";
+    private static String reason(InquiryDirection direction, Receipt receipt) {
+        String lacking = direction == InquiryDirection.MEMBER_HOLDS_OURS ? "it" : "this node";
         return switch (receipt) {
             case NOT_OPEN -> "it has not opened the topic; converged(Ack.holders()) does not wait for such members";
             case FORBIDDEN -> "rights forbid the transfer of entries";

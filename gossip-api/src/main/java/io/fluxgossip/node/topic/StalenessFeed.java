@@ -13,7 +13,7 @@ import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -261,7 +261,8 @@ public final class StalenessFeed {
         long now = loop.now();
         long shortestMillis =
                 limits.stream().mapToLong(limit -> limit.millis).min().orElseThrow();
-        long intervalMillis = Math.max(shortestMillis / CHECKS_PER_LIMIT, Inquiry.pauseMillis(members.presentCount()));
+        long intervalMillis =
+                Math.max(shortestMillis / CHECKS_PER_LIMIT, InquiryDirection.pauseMillis(members.presentCount()));
         if (tickMillis <= now - intervalMillis) {
             tickMillis = now;
         }

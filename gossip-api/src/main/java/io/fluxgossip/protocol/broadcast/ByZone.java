@@ -6,7 +6,7 @@ import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class ByZone extends Strategy {
 
     private final ConnectionPool links;
     private final KnownNodes nodes;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
 
     /** Null if they must be computed, as after a change of the members. */
     private @Nullable Zones zones;
@@ -69,20 +69,20 @@ final class ByZone extends Strategy {
             Peers peers,
             ConnectionPool links,
             KnownNodes nodes,
-            Roster roster,
+            QuorumMembers quorumMembers,
             OpenTopic topic,
             PushTargets targets,
             PullRequests pulls) {
         super(context, peers, topic, targets, pulls);
         this.links = links;
         this.nodes = nodes;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
     }
 
     Zones zones() {
         Zones cached = zones;
         if (cached == null) {
-            cached = Zones.of(context, peers.all(), roster, nodes);
+            cached = Zones.of(context, peers.all(), quorumMembers, nodes);
             zones = cached;
         }
         return cached;
@@ -145,8 +145,8 @@ final class ByZone extends Strategy {
 
     /** Members accept entries only from a peer that may write the topic. */
     private boolean mayRelay(NodeId member) {
-        return roster.isAlive(member)
-                && !roster.isLeaving(member)
+        return quorumMembers.isAlive(member)
+                && !quorumMembers.isLeaving(member)
                 && topic.mayWrite(member)
                 && !declinedMillis.containsKey(member);
     }

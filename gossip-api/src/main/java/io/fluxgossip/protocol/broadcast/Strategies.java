@@ -5,7 +5,7 @@ import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 
 /** Creates the {@link Strategy} of one topic, as a visitor of the configured {@link Dissemination}. */
@@ -15,7 +15,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
     private final Peers peers;
     private final ConnectionPool links;
     private final KnownNodes nodes;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final OpenTopic topic;
     private final PushTargets targets;
     private final PullRequests pulls;
@@ -25,7 +25,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
             Peers peers,
             ConnectionPool links,
             KnownNodes nodes,
-            Roster roster,
+            QuorumMembers quorumMembers,
             OpenTopic topic,
             PushTargets targets,
             PullRequests pulls) {
@@ -33,7 +33,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
         this.peers = peers;
         this.links = links;
         this.nodes = nodes;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.topic = topic;
         this.targets = targets;
         this.pulls = pulls;
@@ -63,7 +63,7 @@ final class Strategies implements Dissemination.Cases<Strategy> {
     public Strategy auto(Dissemination.Auto auto) {
         Strategy forSmallClusters = Dissemination.direct().read(this);
         Strategy forLargeClusters = Dissemination.tree().read(this);
-        ByZone byZone = new ByZone(context, peers, links, nodes, roster, topic, targets, pulls);
+        ByZone byZone = new ByZone(context, peers, links, nodes, quorumMembers, topic, targets, pulls);
         return new ByClusterSize(context, peers, topic, targets, pulls, forSmallClusters, forLargeClusters, byZone);
     }
 }

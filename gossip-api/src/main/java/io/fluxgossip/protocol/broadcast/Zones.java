@@ -5,7 +5,7 @@ import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,31 +30,32 @@ record Zones(
     private static final Zones NONE = new Zones(List.of(), List.of(), "this node has no zone");
 
     /** Groups the other holders, which are given in ascending order. */
-    static Zones of(CoreContext context, List<NodeId> holders, Roster roster, KnownNodes nodes) {
-        String own = roster.zoneOf(context.self());
+    static Zones of(CoreContext context, List<NodeId> holders, QuorumMembers quorumMembers, KnownNodes nodes) {
+        String own = quorumMembers.zoneOf(context.self());
         if (own.isEmpty()) {
             return NONE;
         }
         NavigableMap<String, List<NodeId>> byZone = new TreeMap<>();
-        holders.forEach(holder -> byZone.computeIfAbsent(roster.zoneOf(holder), zone -> new ArrayList<>())
+        holders.forEach(holder -> byZone.computeIfAbsent(quorumMembers.zoneOf(holder), zone -> new ArrayList<>())
                 .add(holder));
         List<NodeId> near = Objects.requireNonNullElse(byZone.remove(own), List.of());
         long ownHash = Hashing.hash(context.self());
         byZone.values()
                 .forEach(
                         zone -> zone.sort(Comparator.comparingLong(node -> Hashing.hash(ownHash, Hashing.hash(node)))));
-        String obstacle = obstacleOfMembers(holders, roster, nodes)
+        String obstacle = obstacleOfMembers(holders, quorumMembers, nodes)
                 .or(() -> obstacleOfSizes(context.config().maxLinks(), holders.size(), own, near, byZone))
                 .orElse(null);
         return new Zones(near, List.copyOf(byZone.values()), obstacle);
     }
 
-    private static Optional<String> obstacleOfMembers(List<NodeId> holders, Roster roster, KnownNodes nodes) {
+    private static Optional<String> obstacleOfMembers(
+            List<NodeId> holders, QuorumMembers quorumMembers, KnownNodes nodes) {
         for (NodeId holder : holders) {
             if (!nodes.capabilitiesOf(holder).relaysInZone()) {
                 return Optional.of("member " + holder.name() + " runs a version without zones");
             }
-            if (roster.zoneOf(holder).isEmpty()) {
+            if (quorumMembers.zoneOf(holder).isEmpty()) {
                 return Optional.of("member " + holder.name() + " has no zone");
             }
         }

@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
@@ -54,7 +54,7 @@ abstract class CatchUp implements PeerState.Listener {
     final Replica replica;
     final Wait wait;
     final TopicWaits waits;
-    final Roster roster;
+    final QuorumMembers quorumMembers;
     final long startMillis;
 
     final WriteTransfer transfer;
@@ -62,10 +62,10 @@ abstract class CatchUp implements PeerState.Listener {
     private final Map<NodeId, Peer> peers = new TreeMap<>();
     private long progressMillis;
 
-    CatchUp(Wait wait, TopicWaits waits, Roster roster, WriteTransfer transfer, Poll keys) {
+    CatchUp(Wait wait, TopicWaits waits, QuorumMembers quorumMembers, WriteTransfer transfer, Poll keys) {
         this.wait = wait;
         this.waits = waits;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.transfer = transfer;
         this.keys = keys;
         topic = waits.open;
@@ -132,11 +132,11 @@ abstract class CatchUp implements PeerState.Listener {
      * @param mayAsk false to send nothing, and rely on the regular exchanges
      */
     void advance(List<NodeId> required, boolean mayAsk) {
-        keys.forget(id -> !roster.present().contains(id));
-        peers.keySet().removeIf(id -> !roster.present().contains(id) && !roster.hasFailed(id));
+        keys.forget(id -> !quorumMembers.present().contains(id));
+        peers.keySet().removeIf(id -> !quorumMembers.present().contains(id) && !quorumMembers.hasFailed(id));
         required.forEach(id -> peers.computeIfAbsent(id, absent -> new Peer()));
-        peers.forEach((id, peer) ->
-                peer.phase = nextPhase(id, peer, mayAsk && roster.present().contains(id)));
+        peers.forEach((id, peer) -> peer.phase =
+                nextPhase(id, peer, mayAsk && quorumMembers.present().contains(id)));
         if (mayAsk) {
             required.forEach(this::askIfDue);
         }

@@ -5,10 +5,10 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Inquiry;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.context.InquiryDirection;
+import io.fluxgossip.protocol.context.TaskScheduler;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.KeyFindings;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -51,13 +51,13 @@ final class Collector {
     private static final int FEW_REQUESTERS = 3;
 
     private final CoreContext context;
-    private final Roster roster;
-    private final Agenda agenda;
+    private final QuorumMembers quorumMembers;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
     private final StateInquiries states;
     private final TopicWaits topic;
-    private final Inquiry direction;
-    private final Agenda.Task nextRound;
+    private final InquiryDirection direction;
+    private final TaskScheduler.Task nextRound;
     private final Set<Round> running = new LinkedHashSet<>();
 
     /** The recent request of each member. Its sender repeats it until it has the answer, possibly by another route. */
@@ -71,20 +71,20 @@ final class Collector {
 
     Collector(
             CoreContext context,
-            Roster roster,
-            Agenda agenda,
+            QuorumMembers quorumMembers,
+            TaskScheduler scheduler,
             ReceiptRouter router,
             StateInquiries states,
             TopicWaits topic,
-            Inquiry direction) {
+            InquiryDirection direction) {
         this.context = context;
-        this.roster = roster;
-        this.agenda = agenda;
+        this.quorumMembers = quorumMembers;
+        this.scheduler = scheduler;
         this.router = router;
         this.states = states;
         this.topic = topic;
         this.direction = direction;
-        this.nextRound = agenda.task(this::startRoundIfDue);
+        this.nextRound = scheduler.task(this::startRoundIfDue);
     }
 
     /** Returns the time after which a member that lacks a write is late. */
@@ -96,18 +96,18 @@ final class Collector {
     }
 
     /** Returns the nodes for which a {@link MemberReceipts} has a bit. */
-    static List<NodeId> membersAndSelf(Roster roster, CoreContext context) {
-        return Stream.concat(roster.present().all().stream(), Stream.of(context.self()))
+    static List<NodeId> membersAndSelf(QuorumMembers quorumMembers, CoreContext context) {
+        return Stream.concat(quorumMembers.present().all().stream(), Stream.of(context.self()))
                 .sorted()
                 .toList();
     }
 
     private long pauseMillis() {
-        return Inquiry.pauseMillis(roster.present().size());
+        return InquiryDirection.pauseMillis(quorumMembers.present().size());
     }
 
     void onRequest(NodeId peer, ReceiptRequest message) {
-        if (!roster.present().contains(message.origin())) {
+        if (!quorumMembers.present().contains(message.origin())) {
             sendResult(new Request(peer, message, null), Map.of());
             return;
         }
@@ -152,7 +152,8 @@ final class Collector {
         all.put(context.self(), Receipt.HELD);
         KeyFindings replica = new KeyFindings(
                 KeyComparison.encodeReplicaId(topic.open.confirmableState()), Bytes.EMPTY, 0, List.of());
-        MemberReceipts bits = MemberReceipts.of(roster.present().hash(), membersAndSelf(roster, context), all);
+        MemberReceipts bits =
+                MemberReceipts.of(quorumMembers.present().hash(), membersAndSelf(quorumMembers, context), all);
         router.answer(
                 request.peer(), new ReceiptAnswer(request.message().number(), Receipt.HELD, 0, replica, false, bits));
     }
@@ -167,16 +168,18 @@ final class Collector {
         private final long startMillis = context.nowMillis();
         private final Fingerprint state = topic.open.replica().fingerprint();
         private final boolean isStateComplete = !topic.open.droppedValues().areDue();
-        private final Agenda.Task check = agenda.task(this::check);
+        private final TaskScheduler.Task check = scheduler.task(this::check);
         private final Poll poll = states.poll(topic, direction, check::runSoon);
 
         // Set when the round ends
-        private long endMillis = Agenda.NEVER;
+        private long endMillis = TaskScheduler.NEVER;
         private @Nullable Map<NodeId, Receipt> result;
 
         Round() {
             running.add(this);
-            roster.present().all().stream().filter(roster::isAlive).forEach(poll::ask);
+            quorumMembers.present().all().stream()
+                    .filter(quorumMembers::isAlive)
+                    .forEach(poll::ask);
             check.runSoon();
         }
 
@@ -184,7 +187,7 @@ final class Collector {
          * Confirmations of an unchanged state also hold for a later request, but a topic may have been opened since.
          */
         boolean servesLaterRequests() {
-            return direction == Inquiry.MEMBER_HOLDS_OURS
+            return direction == InquiryDirection.MEMBER_HOLDS_OURS
                     && result != null
                     && !result.containsValue(Receipt.NOT_OPEN)
                     && context.nowMillis() - startMillis < pauseMillis()
@@ -193,7 +196,7 @@ final class Collector {
         }
 
         private void check() {
-            poll.forget(member -> !roster.present().contains(member));
+            poll.forget(member -> !quorumMembers.present().contains(member));
             long lateMillis = Math.max(startMillis, poll.progressMillis()) + patienceMillis(topic.open);
             boolean isSettled =
                     poll.answers.values().stream().allMatch(answer -> answer == Receipt.HELD || answer.isRefusal());

@@ -4,7 +4,7 @@ import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,14 +25,14 @@ final class CollectorChoice {
     private record Avoided(long untilMillis, boolean wasLate) {}
 
     private final CoreContext context;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final KnownNodes nodes;
     private final OpenTopic topic;
     private final Map<NodeId, Avoided> avoided = new HashMap<>();
 
-    CollectorChoice(CoreContext context, Roster roster, KnownNodes nodes, OpenTopic topic) {
+    CollectorChoice(CoreContext context, QuorumMembers quorumMembers, KnownNodes nodes, OpenTopic topic) {
         this.context = context;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.nodes = nodes;
         this.topic = topic;
     }
@@ -57,8 +57,8 @@ final class CollectorChoice {
 
     private boolean isAvailable(NodeId member) {
         return !avoided.containsKey(member)
-                && roster.isAlive(member)
-                && !roster.isLeaving(member)
+                && quorumMembers.isAlive(member)
+                && !quorumMembers.isLeaving(member)
                 && topic.mayWrite(member)
                 && nodes.capabilitiesOf(member).collects();
     }

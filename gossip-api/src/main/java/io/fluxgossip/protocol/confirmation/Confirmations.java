@@ -2,20 +2,20 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.RttEstimator;
 import io.fluxgossip.protocol.context.SetMultimap;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.topic.Denials;
+import io.fluxgossip.protocol.topic.NotOpenReplies;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.EnumMap;
@@ -31,11 +31,11 @@ import java.util.function.BiConsumer;
  * waits. A {@link Wait} pursues the goal with one of these machines, which get their answers from {@link Poll}s:
  *
  * <pre>
- * await       Arrival     ─┐
- * heldBy      WriteQuorum ─┼─ Tally ───┬─ ReceiptRequester: single writes ─┐
- * converged   StateQuorum ─┘           │                                   ├─ ReceiptRouter ─► ReceiptResponder
- * ready       Readiness   ─┬─ CatchUp ─┴─ StateInquiries: whole states ────┘                   or Collector
- * leave       Handover    ─┘
+ * await     LocalWriteWait ─┐
+ * heldBy    WriteQuorum    ─┼─ Tally ───┬─ ReceiptRequester: single writes ─┐
+ * converged StateQuorum    ─┘           │                                   ├─ ReceiptRouter ─► ReceiptResponder
+ * ready     Readiness      ─┬─ CatchUp ─┴─ StateInquiries: whole states ────┘                   or Collector
+ * leave     Handover       ─┘
  * </pre>
  *
  * <p>A check of {@code staleAfter} is a {@link StateQuorum} whose poll is a {@link DigestPoll}.
@@ -46,15 +46,15 @@ public final class Confirmations {
 
     private final CoreContext context;
     private final Topics topics;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final ConnectionPool links;
     private final WriteTransfer transfer;
-    private final Agenda agenda;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
     private final ReceiptRequester writes;
     private final StateInquiries states;
     private final HolderSurvey survey;
-    private final Machines machines;
+    private final WaitFactory factory;
 
     private final ReceiptResponder responder;
 
@@ -62,7 +62,7 @@ public final class Confirmations {
     private final SetMultimap<String, Wait> waitsByTopic = new SetMultimap<>();
 
     /** The collections that this node serves for peers, by topic. */
-    private final Map<String, Map<Inquiry, Collector>> collectors = new HashMap<>();
+    private final Map<String, Map<InquiryDirection, Collector>> collectors = new HashMap<>();
 
     // The revisions that the waits have seen
     private int memberRevision;
@@ -71,27 +71,27 @@ public final class Confirmations {
     public Confirmations(
             CoreContext context,
             Topics topics,
-            Roster roster,
+            QuorumMembers quorumMembers,
             KnownNodes nodes,
             ConnectionPool links,
             Outbox outbox,
             WriteTransfer transfer,
             RttEstimator roundTrips,
-            Denials denials,
+            NotOpenReplies notOpenReplies,
             BiConsumer<NodeId, OpenTopic> onNotOpen) {
         this.context = context;
         this.topics = topics;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.links = links;
         this.transfer = transfer;
-        agenda = new Agenda(context, Timer.Kind.CONFIRMATIONS, FollowUp.CONFIRMATIONS);
-        router = new ReceiptRouter(context, roster, nodes, links, outbox, roundTrips);
-        writes = new ReceiptRequester(context, links, outbox, agenda, router);
-        states = new StateInquiries(context, roster, nodes, links, transfer, agenda, router);
-        survey = new HolderSurvey(context, roster, nodes, links, transfer, agenda, router, onNotOpen);
-        machines =
-                new Machines(context, topics, roster, nodes, links, transfer, agenda, router, writes, states, survey);
-        responder = new ReceiptResponder(context, topics, links, outbox, agenda, denials);
+        scheduler = new TaskScheduler(context, Timer.Kind.CONFIRMATIONS, FollowUp.CONFIRMATIONS);
+        router = new ReceiptRouter(context, quorumMembers, nodes, links, outbox, roundTrips);
+        writes = new ReceiptRequester(context, links, outbox, scheduler, router);
+        states = new StateInquiries(context, quorumMembers, nodes, links, transfer, scheduler, router);
+        survey = new HolderSurvey(context, quorumMembers, nodes, links, transfer, scheduler, router, onNotOpen);
+        factory = new WaitFactory(
+                context, topics, quorumMembers, nodes, links, transfer, scheduler, router, writes, states, survey);
+        responder = new ReceiptResponder(context, topics, links, outbox, scheduler, notOpenReplies);
     }
 
     public ReceiptRequester writes() {
@@ -101,7 +101,7 @@ public final class Confirmations {
     // Calls of the node
 
     public void begin(long call, Goal goal) {
-        Wait wait = new Wait(context, agenda, machines, call, goal);
+        Wait wait = new Wait(context, scheduler, factory, call, goal);
         waits.put(call, wait);
         waitsByTopic.add(goal.topic(), wait);
     }
@@ -133,9 +133,9 @@ public final class Confirmations {
             }
         } else if (request.collection() != 0 && topic != null && topic.mayRead(peer)) {
             collectors
-                    .computeIfAbsent(topic.name(), name -> new EnumMap<>(Inquiry.class))
+                    .computeIfAbsent(topic.name(), name -> new EnumMap<>(InquiryDirection.class))
                     .computeIfAbsent(
-                            ProofWithCollection.directionOf(request), direction -> machines.collector(topic, direction))
+                            ProofWithCollection.directionOf(request), direction -> factory.collector(topic, direction))
                     .onRequest(peer, request);
         } else {
             responder.onRequest(peer, request);
@@ -151,7 +151,7 @@ public final class Confirmations {
         if (!waits.isEmpty()) {
             PeerState.byTopic(sentMillis, requests, answer).forEach((topic, state) -> {
                 onPeerState(peer, topic, state);
-                Optional.ofNullable(machines.findWaits(topic))
+                Optional.ofNullable(factory.findWaits(topic))
                         .ifPresent(waiting -> waiting.digestPolls.forEach(poll -> poll.onAnswer(peer, state)));
             });
         }
@@ -170,8 +170,8 @@ public final class Confirmations {
     }
 
     private void onPeerState(NodeId peer, String name, PeerState state) {
-        TopicWaits topic = machines.findWaits(name);
-        if (topic != null && roster.hasJoined()) {
+        TopicWaits topic = factory.findWaits(name);
+        if (topic != null && quorumMembers.hasJoined()) {
             topic.listeners.forEach(listener -> listener.onPeerState(peer, state));
             states.onPeerState(peer, name, state);
         }
@@ -189,7 +189,7 @@ public final class Confirmations {
         String topic = closed.name();
         List.copyOf(waitsByTopic.get(topic)).forEach(wait -> cancel(wait.call));
         waitsByTopic.get(Rights.MODES).forEach(wait -> wait.wake.run());
-        machines.onTopicClosed(topic);
+        factory.onTopicClosed(topic);
         survey.onTopicClosed(closed);
         responder.onTopicOpenedOrClosed(topic);
         Optional.ofNullable(collectors.remove(topic))
@@ -210,7 +210,7 @@ public final class Confirmations {
     /** Called when a member has said whether it holds a topic, and that was news. */
     public void onHoldersChanged(NodeId member, OpenTopic topic) {
         survey.onAnswered(member, topic);
-        TopicWaits waiting = machines.findWaits(topic.name());
+        TopicWaits waiting = factory.findWaits(topic.name());
         if (waiting != null) {
             waiting.listeners.forEach(PeerState.Listener::onHoldersChanged);
         }
@@ -223,13 +223,13 @@ public final class Confirmations {
 
     /** Stops asking the members that have departed. */
     public void onMembersChanged() {
-        machines.onMembersChanged();
-        states.removeAll(subject -> !roster.present().contains(subject.member()));
+        factory.onMembersChanged();
+        states.removeAll(subject -> !quorumMembers.present().contains(subject.member()));
         waits.values().forEach(wait -> wait.wake.run());
     }
 
     public void onTimer(long forMillis) {
-        agenda.onTimer(forMillis);
+        scheduler.onTimer(forMillis);
     }
 
     /** Answers the requests of peers whose writes have arrived. Called at the end of an input. */
@@ -239,15 +239,15 @@ public final class Confirmations {
 
     /** Runs the machines that the events of an input concern. Called at its end, after each input while any waits. */
     public void advance() {
-        boolean haveMembersChanged = memberRevision != roster.revision();
+        boolean haveMembersChanged = memberRevision != quorumMembers.revision();
         if (haveMembersChanged || linkRevision != links.revision()) {
             waits.values().stream()
                     .filter(wait -> haveMembersChanged || wait.machine().followsConnections())
                     .forEach(wait -> wait.wake.run());
         }
-        memberRevision = roster.revision();
+        memberRevision = quorumMembers.revision();
         linkRevision = links.revision();
-        agenda.run();
+        scheduler.run();
         if (!waits.isEmpty()) {
             context.defer(FollowUp.CONFIRMATIONS);
         }

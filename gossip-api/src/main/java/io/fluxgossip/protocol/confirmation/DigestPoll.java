@@ -4,9 +4,9 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.HashSet;
@@ -48,7 +48,7 @@ final class DigestPoll extends Poll {
     private final WriteTransfer transfer;
     private final Terms terms;
     private final Poll keys;
-    private final Agenda.Task task;
+    private final TaskScheduler.Task task;
     private final Runnable wake;
 
     /** The members that are being asked and have not confirmed. */
@@ -91,7 +91,7 @@ final class DigestPoll extends Poll {
 
     DigestPoll(
             CoreContext context,
-            Agenda agenda,
+            TaskScheduler scheduler,
             TopicWaits waits,
             StateInquiries states,
             WriteTransfer transfer,
@@ -104,9 +104,9 @@ final class DigestPoll extends Poll {
         this.replica = topic.replica();
         this.transfer = transfer;
         this.terms = terms;
-        this.task = agenda.task(this::advance);
+        this.task = scheduler.task(this::advance);
         this.wake = task::runSoon;
-        this.keys = states.poll(waits, Inquiry.WE_HOLD_MEMBERS, wake);
+        this.keys = states.poll(waits, InquiryDirection.WE_HOLD_MEMBERS, wake);
     }
 
     @Override

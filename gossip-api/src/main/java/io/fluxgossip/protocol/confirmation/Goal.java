@@ -4,7 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.WaitStatus;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +28,17 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
 
     /** This node holds a write, or a newer one to its key. */
     public static Goal arrival(String topic, Version version) {
-        return new Goal(topic, (machines, wait, open) -> machines.arrival(wait, open, version));
+        return new Goal(topic, (factory, wait, open) -> factory.localWrite(wait, open, version));
     }
 
     /** This node and a quorum of the selected members hold a write or a newer one to its key. Null selects all. */
     public static Goal holders(String topic, Version version, Quorum quorum, @Nullable Set<NodeId> selected) {
-        return new Goal(topic, (machines, wait, open) -> machines.writeQuorum(wait, open, version, quorum, selected));
+        return new Goal(topic, (factory, wait, open) -> factory.writeQuorum(wait, open, version, quorum, selected));
     }
 
     /** A quorum of the selected members holds the state of this node, or this node holds theirs. Null selects all. */
-    public static Goal state(String topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
-        return new Goal(topic, (machines, wait, open) -> machines.stateQuorum(wait, open, direction, quorum, selected));
+    public static Goal state(String topic, InquiryDirection direction, Quorum quorum, @Nullable Set<NodeId> selected) {
+        return new Goal(topic, (factory, wait, open) -> factory.stateQuorum(wait, open, direction, quorum, selected));
     }
 
     /**
@@ -51,27 +51,27 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
             String topic, Quorum quorum, @Nullable Set<NodeId> selected, long sinceMillis, long lateMillis) {
         return new Goal(
                 topic,
-                (machines, wait, open) -> machines.freshness(wait, open, quorum, selected, sinceMillis, lateMillis));
+                (factory, wait, open) -> factory.freshness(wait, open, quorum, selected, sinceMillis, lateMillis));
     }
 
     /** This node holds what the other holders hold. They are asked only after {@code askAfterMillis}. */
     public static Goal readiness(String topic, long askAfterMillis) {
-        return new Goal(topic, (machines, wait, open) -> machines.readiness(wait, open, askAfterMillis));
+        return new Goal(topic, (factory, wait, open) -> factory.readiness(wait, open, askAfterMillis));
     }
 
     /** This node fetches what some members hold, in any mode. Members that are not alive are not waited for. */
     public static Goal catchUp(String topic, Set<NodeId> members) {
-        return new Goal(topic, (machines, wait, open) -> machines.catchUp(wait, open, members));
+        return new Goal(topic, (factory, wait, open) -> factory.catchUp(wait, open, members));
     }
 
     /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */
     public static Goal handover(@Nullable String topic, long idleMillis) {
-        return ofNode((machines, wait, open) -> machines.handover(wait, topic, idleMillis));
+        return ofNode((factory, wait, open) -> factory.handover(wait, topic, idleMillis));
     }
 
     /** This time has passed. */
     public static Goal pause(long millis) {
-        return ofNode((machines, wait, open) -> {
+        return ofNode((factory, wait, open) -> {
             long endMillis = wait.now() + Math.min(millis, NEVER_LATE);
             return () -> wait.isDueElseWakeAt(endMillis) ? WaitStatus.MET : WaitStatus.ASKING;
         });

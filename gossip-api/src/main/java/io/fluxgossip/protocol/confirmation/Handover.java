@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -40,7 +40,7 @@ final class Handover implements Wait.Machine {
     }
 
     private final Wait wait;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final ConnectionPool links;
     private final Topics open;
     private final HolderSurvey survey;
@@ -55,7 +55,7 @@ final class Handover implements Wait.Machine {
 
     Handover(
             Wait wait,
-            Roster roster,
+            QuorumMembers quorumMembers,
             ConnectionPool links,
             Topics open,
             HolderSurvey survey,
@@ -63,7 +63,7 @@ final class Handover implements Wait.Machine {
             @Nullable String onlyTopic,
             long maxIdleMillis) {
         this.wait = wait;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.links = links;
         this.open = open;
         this.survey = survey;
@@ -83,13 +83,13 @@ final class Handover implements Wait.Machine {
     @Override
     public WaitStatus advance() {
 
-        if (!roster.hasJoined()) {
+        if (!quorumMembers.hasJoined()) {
             boolean hasWritten =
                     topics().stream().anyMatch(topic -> topic.replica().watermark(topic.writer()) > 0);
             return hasWritten ? WaitStatus.JOINING : WaitStatus.MET;
         }
-        if (roster.present().isEmpty()) {
-            return roster.wasLastDepartureFailure() ? WaitStatus.ASKING : WaitStatus.MET;
+        if (quorumMembers.present().isEmpty()) {
+            return quorumMembers.wasLastDepartureFailure() ? WaitStatus.ASKING : WaitStatus.MET;
         }
         if (!catchUp()) {
             return phase == Phase.WHILE_WRITING ? WaitStatus.ASKING : WaitStatus.CAUGHT_UP;
@@ -104,9 +104,9 @@ final class Handover implements Wait.Machine {
 
     /** Follows the topics as they are opened and closed. Once writes have stopped, the last ones are included. */
     private boolean catchUp() {
-        boolean doAllLeave = roster.present().all().stream().allMatch(roster::isLeaving);
-        List<NodeId> staying = roster.present().all().stream()
-                .filter(member -> roster.isAlive(member) && (doAllLeave || !roster.isLeaving(member)))
+        boolean doAllLeave = quorumMembers.present().all().stream().allMatch(quorumMembers::isLeaving);
+        List<NodeId> staying = quorumMembers.present().all().stream()
+                .filter(member -> quorumMembers.isAlive(member) && (doAllLeave || !quorumMembers.isLeaving(member)))
                 .toList();
         for (OutboundCatchUp catchUp : List.copyOf(catchUps.values())) {
             if (open.find(catchUp.topic.name()) != catchUp.topic
@@ -179,20 +179,20 @@ final class Handover implements Wait.Machine {
         if (status == WaitStatus.MET) {
             return List.of();
         }
-        if (roster.present().isEmpty()) {
+        if (quorumMembers.present().isEmpty()) {
             return List.of("all other members have failed");
         }
-        return roster.present().all().stream()
+        return quorumMembers.present().all().stream()
                 .flatMap(member -> describe(member).stream())
                 .toList();
     }
 
     @Override
     public List<String> lastCopies(WaitStatus status) {
-        return status != WaitStatus.MET || !roster.hasJoined()
+        return status != WaitStatus.MET || !quorumMembers.hasJoined()
                 ? List.of()
                 : topics().stream()
-                        .filter(topic -> topic.recipients().all().stream().allMatch(roster::isLeaving))
+                        .filter(topic -> topic.recipients().all().stream().allMatch(quorumMembers::isLeaving))
                         .filter(topic -> !topic.config().isDurable() && hasValuesToPreserve(topic))
                         .map(OpenTopic::name)
                         .toList();

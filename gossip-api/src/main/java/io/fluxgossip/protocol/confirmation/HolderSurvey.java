@@ -2,11 +2,11 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -33,11 +33,11 @@ final class HolderSurvey {
     private static final long MAX_RETRY_MILLIS = 16_000;
 
     private final CoreContext context;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final KnownNodes nodes;
     private final ConnectionPool links;
     private final WriteTransfer transfer;
-    private final Agenda agenda;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
     private final BiConsumer<NodeId, OpenTopic> onNotOpen;
     private final Map<NodeId, Questions> byMember = new HashMap<>();
@@ -45,27 +45,27 @@ final class HolderSurvey {
     /** The topics that may need further questions. */
     private final Set<OpenTopic> updated = new LinkedHashSet<>();
 
-    private final Agenda.Task addQuestions;
+    private final TaskScheduler.Task addQuestions;
 
     /** @param onNotOpen receives the answers through relays that a member does not have a topic open */
     HolderSurvey(
             CoreContext context,
-            Roster roster,
+            QuorumMembers quorumMembers,
             KnownNodes nodes,
             ConnectionPool links,
             WriteTransfer transfer,
-            Agenda agenda,
+            TaskScheduler scheduler,
             ReceiptRouter router,
             BiConsumer<NodeId, OpenTopic> onNotOpen) {
         this.context = context;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.nodes = nodes;
         this.links = links;
         this.transfer = transfer;
-        this.agenda = agenda;
+        this.scheduler = scheduler;
         this.router = router;
         this.onNotOpen = onNotOpen;
-        this.addQuestions = agenda.task(this::addQuestions);
+        this.addQuestions = scheduler.task(this::addQuestions);
     }
 
     /** Returns the time without any answer after which the remaining members have been tried over both routes. */
@@ -107,8 +107,8 @@ final class HolderSurvey {
         private final Set<OpenTopic> topics = new LinkedHashSet<>();
         private final Set<OpenTopic> unsent = new LinkedHashSet<>();
         private final Map<OpenTopic, ReceiptRouter.Question> relayed = new HashMap<>();
-        private final Agenda.Task send = agenda.task(this::send);
-        private final Agenda.Task retry = agenda.task(this::retry);
+        private final TaskScheduler.Task send = scheduler.task(this::send);
+        private final TaskScheduler.Task retry = scheduler.task(this::retry);
         private int retries;
 
         Questions(NodeId member) {
@@ -137,7 +137,7 @@ final class HolderSurvey {
             // A baseline would keep a relayed question for good, and evaluate it after each input.
             boolean usesRelays = !links.isConnected(member)
                     && topics.size() <= MAX_RELAYED_TOPICS
-                    && roster.present().contains(member)
+                    && quorumMembers.present().contains(member)
                     && nodes.capabilitiesOf(member).reportsTopics();
             for (OpenTopic topic : unsent) {
                 if (usesRelays) {

@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,8 +14,8 @@ final class InboundCatchUp extends CatchUp {
 
     private static final long RETRY_MILLIS_IN_TRANSFER = 15_000;
 
-    InboundCatchUp(Wait wait, TopicWaits waits, Roster roster, WriteTransfer transfer, Poll keys) {
-        super(wait, waits, roster, transfer, keys);
+    InboundCatchUp(Wait wait, TopicWaits waits, QuorumMembers quorumMembers, WriteTransfer transfer, Poll keys) {
+        super(wait, waits, quorumMembers, transfer, keys);
     }
 
     @Override
@@ -90,7 +90,7 @@ final class InboundCatchUp extends CatchUp {
 
     /** Returns when a present peer was last asked whose digest is still not covered; empty if there is none. */
     OptionalLong lastSeenBehindMillis() {
-        return behind().filter(peer -> roster.present().contains(peer.getKey()))
+        return behind().filter(peer -> quorumMembers.present().contains(peer.getKey()))
                 .mapToLong(peer -> peer.getValue().askedMillis())
                 .max();
     }

@@ -5,7 +5,7 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.StreamSupport;
@@ -22,8 +22,14 @@ final class OutboundCatchUp extends CatchUp {
     private final Fingerprint startFingerprint;
     private final Digest startDigest;
 
-    OutboundCatchUp(Wait wait, TopicWaits waits, Roster roster, KnownNodes nodes, WriteTransfer transfer, Poll keys) {
-        super(wait, waits, roster, transfer, keys);
+    OutboundCatchUp(
+            Wait wait,
+            TopicWaits waits,
+            QuorumMembers quorumMembers,
+            KnownNodes nodes,
+            WriteTransfer transfer,
+            Poll keys) {
+        super(wait, waits, quorumMembers, transfer, keys);
         this.nodes = nodes;
         startFingerprint = replica.fingerprint();
         startDigest = replica.digest();

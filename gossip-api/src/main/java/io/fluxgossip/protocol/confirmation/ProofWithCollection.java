@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -23,7 +23,7 @@ final class ProofWithCollection implements StateProof {
     private final StateProof proof;
     private final NodeId self;
     private final String topic;
-    private final Inquiry direction;
+    private final InquiryDirection direction;
 
     /** The number of the first request for the collection of the running proof. Repetitions name it too. */
     private long collectionId = NOT_REQUESTED;
@@ -31,7 +31,7 @@ final class ProofWithCollection implements StateProof {
     private boolean isAnswered;
     private @Nullable MemberReceipts collected;
 
-    ProofWithCollection(StateProof proof, NodeId self, String topic, Inquiry direction) {
+    ProofWithCollection(StateProof proof, NodeId self, String topic, InquiryDirection direction) {
         this.proof = proof;
         this.self = self;
         this.topic = topic;
@@ -39,14 +39,14 @@ final class ProofWithCollection implements StateProof {
     }
 
     /** Returns the direction that a request for a collection asks for. */
-    static Inquiry directionOf(ReceiptRequest request) {
+    static InquiryDirection directionOf(ReceiptRequest request) {
         boolean isReversed = request.offersToCollect();
-        return isReversed ? Inquiry.WE_HOLD_MEMBERS : Inquiry.MEMBER_HOLDS_OURS;
+        return isReversed ? InquiryDirection.WE_HOLD_MEMBERS : InquiryDirection.MEMBER_HOLDS_OURS;
     }
 
     /** The wire carries the direction in a flag that meant something else to earlier nodes, hence its name there. */
     private ReceiptRequest collectionRequest(long number) {
-        boolean isReversed = direction == Inquiry.WE_HOLD_MEMBERS;
+        boolean isReversed = direction == InquiryDirection.WE_HOLD_MEMBERS;
         return new ReceiptRequest(number, topic, self, 0, List.of(), null, null, isReversed, collectionId);
     }
 
@@ -75,7 +75,7 @@ final class ProofWithCollection implements StateProof {
 
     @Override
     public boolean isCollecting() {
-        return !isAnswered && (direction == Inquiry.WE_HOLD_MEMBERS || proof.isComplete());
+        return !isAnswered && (direction == InquiryDirection.WE_HOLD_MEMBERS || proof.isComplete());
     }
 
     @Override

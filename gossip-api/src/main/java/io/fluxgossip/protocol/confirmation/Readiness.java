@@ -1,10 +1,10 @@
 package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.Agenda;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.Holders;
 import io.fluxgossip.protocol.topic.Topics;
@@ -47,7 +47,7 @@ final class Readiness implements Wait.Machine {
     }
 
     private final Wait wait;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final ConnectionPool links;
     private final Topics topics;
     private final Replica replica;
@@ -60,7 +60,7 @@ final class Readiness implements Wait.Machine {
 
     private List<String> exceededLimits = List.of();
     private long askMillis;
-    private long joinedMillis = Agenda.NEVER;
+    private long joinedMillis = TaskScheduler.NEVER;
 
     /** The largest number of members that this node has known, and when it came to know the last of them. */
     private int discoveredCount;
@@ -74,14 +74,14 @@ final class Readiness implements Wait.Machine {
 
     Readiness(
             Wait wait,
-            Roster roster,
+            QuorumMembers quorumMembers,
             ConnectionPool links,
             Topics topics,
             InboundCatchUp catchUp,
             Supplier<StateQuorum> inquiries,
             long askAfterMillis) {
         this.wait = wait;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.links = links;
         this.topics = topics;
         this.catchUp = catchUp;
@@ -101,25 +101,27 @@ final class Readiness implements Wait.Machine {
 
     @Override
     public WaitStatus advance() {
-        if (!roster.hasJoined()) {
+        if (!quorumMembers.hasJoined()) {
             return WaitStatus.JOINING;
         }
         joinedMillis = Math.min(joinedMillis, wait.now());
-        if (roster.present().size() > discoveredCount) {
-            discoveredCount = roster.present().size();
+        if (quorumMembers.present().size() > discoveredCount) {
+            discoveredCount = quorumMembers.present().size();
             discoveredMillis = wait.now();
         }
         boolean mayAsk = wait.isDueElseWakeAt(askMillis);
         Distant distant = distant(mayAsk);
-        List<NodeId> connected =
-                roster.present().all().stream().filter(links::isConnected).toList();
+        List<NodeId> connected = quorumMembers.present().all().stream()
+                .filter(links::isConnected)
+                .toList();
         catchUp.advance(distant == Distant.BY_CONNECTING ? holdersAndConnected() : connected, mayAsk);
         updateTooLarge();
 
         // A member that has failed may only be cut off.
         boolean fits = tooLarge.stream()
-                .noneMatch(id -> roster.hasFailed(id) || roster.present().contains(id));
-        boolean isReady = fits && roster.present().isEmpty() && roster.isFirst();
+                .noneMatch(id ->
+                        quorumMembers.hasFailed(id) || quorumMembers.present().contains(id));
+        boolean isReady = fits && quorumMembers.present().isEmpty() && quorumMembers.isFirst();
         if (fits && !connected.isEmpty() && connected.stream().allMatch(catchUp::isDone)) {
             if (distant == Distant.BY_INQUIRY && mayAsk && isHolderMissing()) {
                 advanceInquiry();
@@ -133,7 +135,7 @@ final class Readiness implements Wait.Machine {
     }
 
     private Distant distant(boolean mayAsk) {
-        if (holders.areFew() || links.canKeep(roster.present().size())) {
+        if (holders.areFew() || links.canKeep(quorumMembers.present().size())) {
             return Distant.BY_CONNECTING;
         }
         if (replica.holdsEvents() || (mayAsk && !isHurried)) {
@@ -144,15 +146,16 @@ final class Readiness implements Wait.Machine {
 
     /** Leaves out the members that the {@link HolderSurvey} is asking, since most of them need no connection. */
     private List<NodeId> holdersAndConnected() {
-        return roster.present().all().stream()
-                .filter(member ->
-                        links.isConnected(member) || (roster.isAlive(member) && holders.isExpectedToHold(member)))
+        return quorumMembers.present().all().stream()
+                .filter(member -> links.isConnected(member)
+                        || (quorumMembers.isAlive(member) && holders.isExpectedToHold(member)))
                 .toList();
     }
 
     private boolean isHolderMissing() {
-        return roster.present().all().stream()
-                .anyMatch(member -> roster.isAlive(member) && holders.mayHold(member) && !catchUp.isDone(member));
+        return quorumMembers.present().all().stream()
+                .anyMatch(
+                        member -> quorumMembers.isAlive(member) && holders.mayHold(member) && !catchUp.isDone(member));
     }
 
     private void advanceInquiry() {
@@ -180,13 +183,14 @@ final class Readiness implements Wait.Machine {
     /** Returns the time until which to wait for members that are unknown, silent, or were interrupted in a transfer. */
     private long endOfWaitForOthers(Distant distant) {
         boolean isAnswerMissing = isHolderMissing() && (inquiry == null || inquiry.isAwaitingAliveMember());
-        long endMillis = roster.unknownCount() > 0 || isAnswerMissing ? joinedMillis + DISCOVERY_MILLIS : 0;
+        long endMillis = quorumMembers.unknownCount() > 0 || isAnswerMissing ? joinedMillis + DISCOVERY_MILLIS : 0;
         if (isAnswerMissing && distant != Distant.BY_GOSSIP) {
             // Members that were connected or asked at the start have had their time since then.
-            endMillis = (holders.areFew() || links.canKeep(roster.present().size())
-                            ? joinedMillis
-                            : Math.max(joinedMillis, askMillis))
-                    + RECONNECT_MILLIS;
+            endMillis =
+                    (holders.areFew() || links.canKeep(quorumMembers.present().size())
+                                    ? joinedMillis
+                                    : Math.max(joinedMillis, askMillis))
+                            + RECONNECT_MILLIS;
         }
         OptionalLong behindMillis = catchUp.lastSeenBehindMillis();
         return behindMillis.isEmpty() ? endMillis : Math.max(endMillis, behindMillis.getAsLong() + INTERRUPTED_MILLIS);

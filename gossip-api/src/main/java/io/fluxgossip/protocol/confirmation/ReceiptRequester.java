@@ -3,8 +3,8 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.HistoryId;
 import io.fluxgossip.protocol.link.Outbox;
@@ -44,7 +44,7 @@ public final class ReceiptRequester {
     private final CoreContext context;
     private final ConnectionPool links;
     private final Outbox outbox;
-    private final Agenda agenda;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
 
     /** The writes that each member has yet to confirm, by history. Neither level contains an empty value. */
@@ -53,11 +53,12 @@ public final class ReceiptRequester {
     /** A write with the hash of its key, or {@link HashedWrite#UNKNOWN_KEY}, and the polls that wait for it. */
     private record Awaited(long keyHash, Set<Poll> polls) {}
 
-    ReceiptRequester(CoreContext context, ConnectionPool links, Outbox outbox, Agenda agenda, ReceiptRouter router) {
+    ReceiptRequester(
+            CoreContext context, ConnectionPool links, Outbox outbox, TaskScheduler scheduler, ReceiptRouter router) {
         this.context = context;
         this.links = links;
         this.outbox = outbox;
-        this.agenda = agenda;
+        this.scheduler = scheduler;
         this.router = router;
     }
 
@@ -126,8 +127,8 @@ public final class ReceiptRequester {
         private final OpenTopic topic;
         private final HistoryId history;
         private final NavigableMap<Long, Awaited> awaited = new TreeMap<>();
-        private final Agenda.Task ask = agenda.task(this::ask);
-        private final Agenda.Task retry = agenda.task(this::retry);
+        private final TaskScheduler.Task ask = scheduler.task(this::ask);
+        private final TaskScheduler.Task retry = scheduler.task(this::retry);
 
         /** The request that is in flight; null if a new one is to be sent. */
         private ReceiptRouter.@Nullable Question question;

@@ -4,9 +4,9 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.FollowUp;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.message.HashedWrite;
@@ -15,7 +15,7 @@ import io.fluxgossip.protocol.message.KeyRanges;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.store.JournalCursor;
-import io.fluxgossip.protocol.topic.Denials;
+import io.fluxgossip.protocol.topic.NotOpenReplies;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.ArrayList;
@@ -55,8 +55,8 @@ final class ReceiptResponder {
     private final Topics topics;
     private final ConnectionPool links;
     private final Outbox outbox;
-    private final Denials denials;
-    private final Agenda.Task expiry;
+    private final NotOpenReplies notOpenReplies;
+    private final TaskScheduler.Task expiry;
 
     /** The requests that wait for writes to arrive. A new request replaces the pending one with the same subject. */
     private final Map<Subject, PendingRequest> pending = new LinkedHashMap<>();
@@ -71,9 +71,14 @@ final class ReceiptResponder {
     private record Subject(NodeId peer, String topic, NodeId origin, boolean isWholeState) {}
 
     ReceiptResponder(
-            CoreContext context, Topics topics, ConnectionPool links, Outbox outbox, Agenda agenda, Denials denials) {
-        this.denials = denials;
-        this.expiry = agenda.task(this::removeExpired);
+            CoreContext context,
+            Topics topics,
+            ConnectionPool links,
+            Outbox outbox,
+            TaskScheduler scheduler,
+            NotOpenReplies notOpenReplies) {
+        this.notOpenReplies = notOpenReplies;
+        this.expiry = scheduler.task(this::removeExpired);
         this.context = context;
         this.topics = topics;
         this.links = links;
@@ -90,7 +95,7 @@ final class ReceiptResponder {
         }
         Subject subject = new Subject(peer, request.topic(), request.origin(), request.upTo() == 0);
         if (subject.isWholeState() && !topics.contains(request.topic())) {
-            denials.add(request.origin(), request.topic());
+            notOpenReplies.add(request.origin(), request.topic());
         }
         remove(subject);
         boolean hasRoom = mapOf(subject).size() < MAX_PENDING_REQUESTS

@@ -11,7 +11,7 @@ import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.link.Outbox;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -50,7 +50,7 @@ final class ReceiptRouter {
     private static final long MIN_ANSWER_MILLIS = 200;
 
     private final CoreContext context;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final KnownNodes nodes;
     private final Outbox outbox;
     private final ConnectionPool links;
@@ -72,13 +72,13 @@ final class ReceiptRouter {
 
     ReceiptRouter(
             CoreContext context,
-            Roster roster,
+            QuorumMembers quorumMembers,
             KnownNodes nodes,
             ConnectionPool links,
             Outbox outbox,
             RttEstimator roundTrips) {
         this.context = context;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.nodes = nodes;
         this.outbox = outbox;
         this.links = links;
@@ -145,7 +145,7 @@ final class ReceiptRouter {
         }
 
         private void receive(NodeId peer, ReceiptAnswer answer) {
-            nodes.baselines().onReceiptAnswer(peer, member, answer);
+            nodes.legacyPeers().onReceiptAnswer(peer, member, answer);
             if (answer.relayed() && prefersDirect) {
                 // The member is up, so each further question would lose the same time on a silent connection.
                 links.renewIfSilent(member, startMillis);
@@ -175,7 +175,7 @@ final class ReceiptRouter {
 
     /** Whether a member is connected, or this node may keep connections to all and is not dialling this one yet. */
     boolean prefersDirect(NodeId member) {
-        boolean mayDial = roster.present().size() <= context.config().maxLinks() && links.find(member) == null;
+        boolean mayDial = quorumMembers.present().size() <= context.config().maxLinks() && links.find(member) == null;
         return links.isConnected(member) || mayDial || links.isCongested();
     }
 
@@ -191,7 +191,7 @@ final class ReceiptRouter {
         for (PeerLink link : links.up()) {
             NodeId peer = link.peer();
             boolean canRelay = !peer.equals(member)
-                    && roster.isAlive(peer)
+                    && quorumMembers.isAlive(peer)
                     && nodes.capabilitiesOf(peer).relays();
             if (canRelay && topic.mayWrite(peer)) {
                 long rank = Hashing.hash(memberHash, Hashing.hash(peer)) >>> 1;
@@ -202,11 +202,11 @@ final class ReceiptRouter {
     }
 
     private Set<NodeId> neighboursOf(NodeId peer) {
-        if (neighboursRevision != roster.revision()) {
-            neighboursRevision = roster.revision();
+        if (neighboursRevision != quorumMembers.revision()) {
+            neighboursRevision = quorumMembers.revision();
             neighbours.clear();
         }
-        return neighbours.computeIfAbsent(peer, unknown -> Set.copyOf(roster.neighboursOf(peer)));
+        return neighbours.computeIfAbsent(peer, unknown -> Set.copyOf(quorumMembers.neighboursOf(peer)));
     }
 
     /** Sends an answer to the peer from which its request has arrived, unless that connection has closed. */
@@ -220,7 +220,7 @@ final class ReceiptRouter {
     void forwardRequest(NodeId requester, NodeId target, ReceiptRequest request) {
         boolean hasRoom = links.find(target) != null || !links.isCongested();
         if (hasRoom
-                && roster.present().contains(target)
+                && quorumMembers.present().contains(target)
                 && mayRead(requester, request.topic())
                 && mayRead(target, request.topic())) {
             long number = nextNumber();

@@ -3,12 +3,12 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether members hold the whole state that this node holds of a topic, or this node holds theirs, even while
- * writes continue. Such a check is an <i>inquiry</i>, and {@link Inquiry} is its direction.
+ * writes continue. Such a check is an <i>inquiry</i>, and {@link InquiryDirection} is its direction.
  *
  * <p>For each topic, direction and member there is one {@link MemberInquiry}. It has one request in flight at a time,
  * repeats it, and has missing writes transferred. Its {@link StateProof} creates the requests and collects the
@@ -71,41 +71,41 @@ final class StateInquiries {
     }
 
     /** @param isCollector whether the member is also asked for the receipts of all others */
-    record Subject(String topic, Inquiry direction, boolean isCollector, NodeId member) {}
+    record Subject(String topic, InquiryDirection direction, boolean isCollector, NodeId member) {}
 
     private final CoreContext context;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final KnownNodes nodes;
     private final ConnectionPool links;
     private final WriteTransfer transfer;
-    private final Agenda agenda;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
     private final Map<Subject, MemberInquiry> inquiries = new LinkedHashMap<>();
 
     StateInquiries(
             CoreContext context,
-            Roster roster,
+            QuorumMembers quorumMembers,
             KnownNodes nodes,
             ConnectionPool links,
             WriteTransfer transfer,
-            Agenda agenda,
+            TaskScheduler scheduler,
             ReceiptRouter router) {
         this.context = context;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.nodes = nodes;
         this.links = links;
         this.transfer = transfer;
-        this.agenda = agenda;
+        this.scheduler = scheduler;
         this.router = router;
     }
 
     /** Returns a poll whose answers apply to the state at the time at which a member is asked, or to a later one. */
-    Poll poll(TopicWaits topic, Inquiry direction, Runnable onChange) {
+    Poll poll(TopicWaits topic, InquiryDirection direction, Runnable onChange) {
         return new StatePoll(topic, direction, /* isCollection= */ false, onChange);
     }
 
     /** Returns a poll that also requests the result of a {@link Collector}. */
-    StatePoll collection(TopicWaits topic, Inquiry direction, Runnable onChange) {
+    StatePoll collection(TopicWaits topic, InquiryDirection direction, Runnable onChange) {
         return new StatePoll(topic, direction, /* isCollection= */ true, onChange);
     }
 
@@ -117,7 +117,7 @@ final class StateInquiries {
         /** The receipts that came with the last confirmation of a collector; null if none did. */
         private @Nullable MemberReceipts collected;
 
-        private StatePoll(TopicWaits topic, Inquiry direction, boolean isCollection, Runnable onChange) {
+        private StatePoll(TopicWaits topic, InquiryDirection direction, boolean isCollection, Runnable onChange) {
             super(onChange);
             this.topic = topic;
             this.subjects = member -> new Subject(topic.open.name(), direction, isCollection, member);
@@ -142,7 +142,7 @@ final class StateInquiries {
     }
 
     private Stream<MemberInquiry> inquiriesOf(NodeId member, String topic) {
-        return Stream.of(Inquiry.values())
+        return Stream.of(InquiryDirection.values())
                 .flatMap(direction -> Stream.of(
                         new Subject(topic, direction, false, member), new Subject(topic, direction, true, member)))
                 .map(inquiries::get)
@@ -151,14 +151,14 @@ final class StateInquiries {
 
     void onTopicClosedAt(NodeId member, String topic) {
         inquiriesOf(member, topic)
-                .filter(inquiry -> inquiry.subject.direction() == Inquiry.MEMBER_HOLDS_OURS
+                .filter(inquiry -> inquiry.subject.direction() == InquiryDirection.MEMBER_HOLDS_OURS
                         && inquiry.receipt() != Receipt.NOT_OPEN)
                 .forEach(MemberInquiry::restart);
     }
 
     /** Passes the digest of a member to the proof that has asked for it. Without one, nothing is missing. */
     void onPeerState(NodeId member, String topic, PeerState state) {
-        MemberInquiry inquiry = inquiries.get(new Subject(topic, Inquiry.WE_HOLD_MEMBERS, false, member));
+        MemberInquiry inquiry = inquiries.get(new Subject(topic, InquiryDirection.WE_HOLD_MEMBERS, false, member));
         if (inquiry != null && state.askedMillis() >= inquiry.digestAskedMillis) {
             inquiry.proof.applyDigest(Objects.requireNonNullElse(state.digest(), Digest.EMPTY));
             inquiry.advance();
@@ -180,7 +180,7 @@ final class StateInquiries {
         private final OpenTopic topic;
         private StateProof proof;
         private final Map<StatePoll, Phase> polls = new LinkedHashMap<>();
-        private final Agenda.Task retry = agenda.task(this::retry);
+        private final TaskScheduler.Task retry = scheduler.task(this::retry);
         private final Runnable checkArrivals = this::checkArrivals;
 
         /** A proof stays unfinished when its polls are closed, and is finished before the next one begins. */
@@ -189,7 +189,7 @@ final class StateInquiries {
         /** Null if no request is in flight. */
         private ReceiptRouter.@Nullable Question question;
 
-        private long digestAskedMillis = Agenda.NEVER;
+        private long digestAskedMillis = TaskScheduler.NEVER;
         private int retriesSinceProgress;
         private long progressMillis;
         private long sentMillis;
@@ -244,7 +244,7 @@ final class StateInquiries {
         /** The evidence that a member holds this node's writes is kept for the next poll. */
         void remove(StatePoll poll) {
             polls.remove(poll);
-            if (polls.isEmpty() && subject.direction() == Inquiry.WE_HOLD_MEMBERS) {
+            if (polls.isEmpty() && subject.direction() == InquiryDirection.WE_HOLD_MEMBERS) {
                 discard();
             }
         }
@@ -364,7 +364,7 @@ final class StateInquiries {
         private void endRequest() {
             Optional.ofNullable(question).ifPresent(ReceiptRouter.Question::close);
             question = null;
-            digestAskedMillis = Agenda.NEVER;
+            digestAskedMillis = TaskScheduler.NEVER;
             retry.cancel();
             waits.cancel(checkArrivals);
         }
@@ -427,8 +427,9 @@ final class StateInquiries {
         /** Retries with backoff, but not before the usual time for an answer, or for a collector's next round. */
         private void scheduleRetry(long minDelayMillis) {
             int doublings = Math.min(MAX_DOUBLINGS, retriesSinceProgress / RETRIES_PER_DOUBLING);
-            long roundMillis =
-                    proof.isCollecting() ? Inquiry.pauseMillis(roster.present().size()) : 0;
+            long roundMillis = proof.isCollecting()
+                    ? InquiryDirection.pauseMillis(quorumMembers.present().size())
+                    : 0;
             retry.runIn(roundMillis + (Math.max(minDelayMillis, router.answerMillis()) << doublings));
         }
 

@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
@@ -29,11 +29,11 @@ interface StateProof {
      *
      * @param isBacklogArriving whether a slow line is still delivering writes from before the proof began
      */
-    static StateProof of(NodeId self, OpenTopic topic, Inquiry direction, BooleanSupplier isBacklogArriving) {
+    static StateProof of(NodeId self, OpenTopic topic, InquiryDirection direction, BooleanSupplier isBacklogArriving) {
         if (topic.replica().holdsEvents()) {
             return WatermarkProof.of(self, topic, direction);
         }
-        return direction == Inquiry.MEMBER_HOLDS_OURS
+        return direction == InquiryDirection.MEMBER_HOLDS_OURS
                 ? new KeysAtMember(self, topic)
                 : new KeysHere(self, topic, isBacklogArriving);
     }

@@ -3,9 +3,9 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.WaitStatus;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.MemberReceipts;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until an {@link Inquiry} about the whole state of a topic has succeeded with a quorum. Members that join
- * meanwhile are included, and those that fail or leave are excluded.
+ * Waits until an {@linkplain StateInquiries inquiry} about the whole state of a topic has succeeded with a quorum.
+ * Members that join meanwhile are included, and those that fail or leave are excluded.
  *
  * <pre>
  *          all members known             result of a collector, or none is left
@@ -39,7 +39,7 @@ final class StateQuorum implements Wait.Machine {
 
     private final Wait wait;
     private final CoreContext context;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final TopicWaits topic;
     private final Quorum quorum;
     private final @Nullable Set<NodeId> selected;
@@ -58,7 +58,7 @@ final class StateQuorum implements Wait.Machine {
             TopicWaits topic,
             @Nullable Set<NodeId> selected,
             CoreContext context,
-            Roster roster,
+            QuorumMembers quorumMembers,
             Tally tally,
             StateInquiries.StatePoll collection,
             boolean mayCollect) {
@@ -67,7 +67,7 @@ final class StateQuorum implements Wait.Machine {
         this.topic = topic;
         this.selected = selected;
         this.context = context;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.tally = tally;
         this.collection = collection;
         this.quorum = tally.quorum;
@@ -79,7 +79,7 @@ final class StateQuorum implements Wait.Machine {
         if (isAwaitingUnknownMembers()) {
             return WaitStatus.JOINING;
         }
-        List<NodeId> members = Tally.select(roster, selected);
+        List<NodeId> members = Tally.select(quorumMembers, selected);
         if (phase == Phase.JOINING) {
             int few = Math.min(Tally.FEW_MEMBERS, context.config().maxLinks());
             boolean needsMany = Math.min(members.size(), quorum.neededOf(members.size())) > few;
@@ -99,7 +99,7 @@ final class StateQuorum implements Wait.Machine {
 
     /** Returns whether no member is asked yet, because peers report members that this node does not know. */
     boolean isAwaitingUnknownMembers() {
-        return phase == Phase.JOINING && !roster.hasKnownAll();
+        return phase == Phase.JOINING && !quorumMembers.hasKnownAll();
     }
 
     /** Gives up on unknown members. The known ones are asked directly, since a collector would answer for others. */
@@ -124,11 +124,11 @@ final class StateQuorum implements Wait.Machine {
         }
         Receipt receipt = collection.ask(best);
         MemberReceipts result = receipt == Receipt.HELD ? collection.collected() : null;
-        if (result != null && result.membersHash() == roster.present().hash()) {
-            result.byNode(Collector.membersAndSelf(roster, context)).forEach(this::accept);
+        if (result != null && result.membersHash() == quorumMembers.present().hash()) {
+            result.byNode(Collector.membersAndSelf(quorumMembers, context)).forEach(this::accept);
             return true;
         }
-        long pauseMillis = Inquiry.pauseMillis(roster.present().size());
+        long pauseMillis = InquiryDirection.pauseMillis(quorumMembers.present().size());
         long lateMillis = Math.max(askCollectorMillis, collection.progressMillis())
                 + 2 * (pauseMillis + Collector.patienceMillis(topic.open));
         if (result != null && ++mismatches < MAX_MISMATCHES) {
@@ -144,7 +144,7 @@ final class StateQuorum implements Wait.Machine {
 
     /** Accepts a final receipt. A member that has yet to open the topic is asked, and answers when it has. */
     private void accept(NodeId member, Receipt receipt) {
-        if (roster.present().contains(member) && (receipt == Receipt.HELD || !quorum.countsWith(receipt))) {
+        if (quorumMembers.present().contains(member) && (receipt == Receipt.HELD || !quorum.countsWith(receipt))) {
             poll.record(member, receipt);
         }
     }
@@ -152,8 +152,8 @@ final class StateQuorum implements Wait.Machine {
     /** Returns whether an alive member is left that has neither confirmed nor refused. */
     boolean isAwaitingAliveMember() {
         return phase != Phase.ASKING
-                || roster.present().all().stream()
-                        .filter(roster::isAlive)
+                || quorumMembers.present().all().stream()
+                        .filter(quorumMembers::isAlive)
                         .map(poll::answerOf)
                         .anyMatch(answer -> answer != Receipt.HELD && !answer.isRefusal());
     }

@@ -4,7 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,7 +36,7 @@ final class Tally {
     }
 
     private final Wait wait;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final OpenTopic topic;
     private final ConnectionPool links;
     private final WriteTransfer transfer;
@@ -54,7 +54,7 @@ final class Tally {
             OpenTopic topic,
             Quorum quorum,
             Poll poll,
-            Roster roster,
+            QuorumMembers quorumMembers,
             ConnectionPool links,
             WriteTransfer transfer,
             ReceiptRouter router) {
@@ -63,17 +63,17 @@ final class Tally {
         this.router = router;
 
         this.wait = wait;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.topic = topic;
         this.quorum = quorum;
         this.poll = poll;
     }
 
     /** Returns the eligible members that are selected; all of them for null. */
-    static List<NodeId> select(Roster roster, @Nullable Set<NodeId> selected) {
+    static List<NodeId> select(QuorumMembers quorumMembers, @Nullable Set<NodeId> selected) {
         return selected == null
-                ? roster.eligible()
-                : roster.eligible().stream().filter(selected::contains).toList();
+                ? quorumMembers.eligible()
+                : quorumMembers.eligible().stream().filter(selected::contains).toList();
     }
 
     /**
@@ -87,12 +87,12 @@ final class Tally {
             counted.stream().filter(links::isConnected).forEach(connectedAtStart::add);
         }
         members = counted;
-        if (presentHash != roster.present().hash()) {
-            presentHash = roster.present().hash();
-            poll.forget(member -> !roster.present().contains(member));
+        if (presentHash != quorumMembers.present().hash()) {
+            presentHash = quorumMembers.present().hash();
+            poll.forget(member -> !quorumMembers.present().contains(member));
         }
         List<Receipt> receipts = members.stream().map(this::receiptOf).toList();
-        boolean isAlone = quorum.orAlone() && roster.present().isEmpty() && roster.hasKnownAll();
+        boolean isAlone = quorum.orAlone() && quorumMembers.present().isEmpty() && quorumMembers.hasKnownAll();
         if (isAlone || quorum.isMetBy(receipts, unknown, Receipt.HELD::equals)) {
             return WaitStatus.MET;
         }
@@ -108,8 +108,8 @@ final class Tally {
     /** Returns whether all present members have been asked. */
     private boolean askMore(int needed) {
         List<NodeId> unasked = members.stream()
-                .filter(member ->
-                        !poll.answers.containsKey(member) && roster.present().contains(member))
+                .filter(member -> !poll.answers.containsKey(member)
+                        && quorumMembers.present().contains(member))
                 .toList();
         if (unasked.isEmpty() || members.size() <= Math.max(FEW_MEMBERS, (long) needed + SPARE_MEMBERS)) {
             unasked.forEach(poll::ask);
@@ -117,7 +117,7 @@ final class Tally {
         }
         long hopeful = poll.answers.keySet().stream()
                 .filter(member ->
-                        roster.isAlive(member) && !poll.answerOf(member).isRefusal())
+                        quorumMembers.isAlive(member) && !poll.answerOf(member).isRefusal())
                 .count();
         if (hopeful < needed || wait.isDueElseWakeAt(lateMillis)) {
             unasked.stream()
@@ -142,8 +142,8 @@ final class Tally {
     }
 
     private Distance distanceOf(NodeId member) {
-        if (!roster.isAlive(member)
-                || roster.isLeaving(member)
+        if (!quorumMembers.isAlive(member)
+                || quorumMembers.isLeaving(member)
                 || !topic.recipients().contains(member)) {
             return Distance.UNLIKELY;
         }
@@ -159,8 +159,8 @@ final class Tally {
         if (answer == Receipt.HELD || answer.isRefusal()) {
             return answer;
         }
-        if (!roster.isAlive(member)) {
-            return roster.present().contains(member) ? Receipt.SUSPECTED : Receipt.GONE;
+        if (!quorumMembers.isAlive(member)) {
+            return quorumMembers.present().contains(member) ? Receipt.SUSPECTED : Receipt.GONE;
         }
         return answer == Receipt.NO_ANSWER && !connectedAtStart.contains(member) ? Receipt.NOT_CONNECTED : answer;
     }

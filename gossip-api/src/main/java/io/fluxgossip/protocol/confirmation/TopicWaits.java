@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.SetMultimap;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,7 +26,7 @@ final class TopicWaits {
 
     final CollectorChoice collectors;
 
-    private final Agenda.Task check;
+    private final TaskScheduler.Task check;
     private final Set<Runnable> onNextChange = new LinkedHashSet<>();
 
     /** The tasks that wait for a write, by its origin and timestamp. */
@@ -35,9 +35,9 @@ final class TopicWaits {
     /** Null until the first check of staleness. */
     private @Nullable ProvenMembers proven;
 
-    TopicWaits(Agenda agenda, OpenTopic open, CollectorChoice collectors) {
+    TopicWaits(TaskScheduler scheduler, OpenTopic open, CollectorChoice collectors) {
         this.open = open;
-        this.check = agenda.task(this::onChanged);
+        this.check = scheduler.task(this::onChanged);
         this.collectors = collectors;
     }
 

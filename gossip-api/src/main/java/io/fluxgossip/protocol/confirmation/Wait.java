@@ -2,9 +2,9 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.WaitStatus;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class Wait {
 
         /** Returns the time at which the call is late because nothing has happened. */
         default long idleMillis() {
-            return Agenda.NEVER;
+            return TaskScheduler.NEVER;
         }
 
         /** Whether the machine also runs when a connection opens or closes. */
@@ -58,7 +58,7 @@ final class Wait {
     /** Creates the machine, when the topic is open. */
     @FunctionalInterface
     interface Plan {
-        Machine begin(Machines machines, Wait wait, TopicWaits topic);
+        Machine begin(WaitFactory factory, Wait wait, TopicWaits topic);
     }
 
     private static final Machine TOPIC_NOT_OPEN = () -> WaitStatus.BEHIND;
@@ -70,22 +70,22 @@ final class Wait {
     final Runnable wake;
 
     private final CoreContext context;
-    private final Machines machines;
+    private final WaitFactory factory;
     private final Goal goal;
     private Machine machine = TOPIC_NOT_OPEN;
     private long lateMillis;
 
-    private final Agenda.Task task;
+    private final TaskScheduler.Task task;
 
     private Effect.@Nullable Progress lastReport;
 
-    Wait(CoreContext context, Agenda agenda, Machines machines, long call, Goal goal) {
+    Wait(CoreContext context, TaskScheduler scheduler, WaitFactory factory, long call, Goal goal) {
         this.context = context;
-        this.machines = machines;
+        this.factory = factory;
         this.call = call;
         this.goal = goal;
         this.topic = goal.topic();
-        task = agenda.task(this::run);
+        task = scheduler.task(this::run);
         wake = task::runSoon;
         lateMillis = context.nowMillis() + goal.lateAfterMillis();
         wake.run();
@@ -106,7 +106,7 @@ final class Wait {
 
     /** Runs the machine at a time, unless it runs before. */
     void wakeAt(long millis) {
-        task.runAt(millis < NEVER_LATE ? millis : Agenda.NEVER);
+        task.runAt(millis < NEVER_LATE ? millis : TaskScheduler.NEVER);
     }
 
     /** Returns whether a time has come. If it has not, this also has the machine run again by then. */
@@ -119,7 +119,7 @@ final class Wait {
 
     private void run() {
         if (machine == TOPIC_NOT_OPEN) {
-            machine = machines.of(goal, this).orElse(TOPIC_NOT_OPEN);
+            machine = factory.of(goal, this).orElse(TOPIC_NOT_OPEN);
         }
         WaitStatus status = machine.advance();
         boolean isLate = isDueElseWakeAt(Math.min(lateMillis, machine.idleMillis()));

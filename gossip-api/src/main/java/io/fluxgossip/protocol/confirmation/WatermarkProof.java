@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.message.Message.ReceiptAnswer;
 import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
@@ -25,8 +25,8 @@ abstract class WatermarkProof extends DirectProof {
         super(self, topic);
     }
 
-    static WatermarkProof of(NodeId self, OpenTopic topic, Inquiry direction) {
-        return direction == Inquiry.MEMBER_HOLDS_OURS ? new AtMember(self, topic) : new Here(self, topic);
+    static WatermarkProof of(NodeId self, OpenTopic topic, InquiryDirection direction) {
+        return direction == InquiryDirection.MEMBER_HOLDS_OURS ? new AtMember(self, topic) : new Here(self, topic);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.WaitStatus;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +26,12 @@ final class WriteQuorum implements Wait.Machine {
     private static final int MORE_THAN_ALL = 1 << 30;
 
     private final OpenTopic topic;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final Supplier<Poll> statePolls;
     private final Version version;
     private final Quorum quorum;
     private final @Nullable Set<NodeId> selected;
-    private final Arrival arrival;
+    private final LocalWriteWait localWrite;
     private final Poll poll;
     private final Tally tally;
 
@@ -48,15 +48,15 @@ final class WriteQuorum implements Wait.Machine {
             OpenTopic topic,
             Version version,
             @Nullable Set<NodeId> selected,
-            Roster roster,
-            Arrival arrival,
+            QuorumMembers quorumMembers,
+            LocalWriteWait localWrite,
             Tally tally,
             Supplier<Poll> statePolls) {
         this.topic = topic;
         this.version = version;
         this.selected = selected;
-        this.roster = roster;
-        this.arrival = arrival;
+        this.quorumMembers = quorumMembers;
+        this.localWrite = localWrite;
         this.tally = tally;
         this.statePolls = statePolls;
         this.quorum = tally.quorum;
@@ -69,7 +69,7 @@ final class WriteQuorum implements Wait.Machine {
         if (counted == null) {
             return WaitStatus.JOINING;
         }
-        if (!isHeldHere && arrival.advance() == WaitStatus.MET) {
+        if (!isHeldHere && localWrite.advance() == WaitStatus.MET) {
             isHeldHere = true;
             if (topic.replica().holdsEvents() || TopicWaits.isKeyKnown(topic, version)) {
                 poll.forget(member -> poll.answerOf(member) != Receipt.HELD);
@@ -92,11 +92,11 @@ final class WriteQuorum implements Wait.Machine {
 
     private @Nullable List<NodeId> chooseMembers() {
 
-        boolean needsNoMore = roster.hasKnownAll() || quorum.neededOf(MORE_THAN_ALL) == 0;
-        unknownMembers = needsNoMore ? 0 : roster.unknownCount();
-        int known = roster.present().size();
-        if (needsNoMore || (roster.hasJoined() && known >= quorum.neededOf(known + unknownMembers))) {
-            members = Tally.select(roster, selected);
+        boolean needsNoMore = quorumMembers.hasKnownAll() || quorum.neededOf(MORE_THAN_ALL) == 0;
+        unknownMembers = needsNoMore ? 0 : quorumMembers.unknownCount();
+        int known = quorumMembers.present().size();
+        if (needsNoMore || (quorumMembers.hasJoined() && known >= quorum.neededOf(known + unknownMembers))) {
+            members = Tally.select(quorumMembers, selected);
         }
         return members;
     }
@@ -108,7 +108,7 @@ final class WriteQuorum implements Wait.Machine {
 
     @Override
     public void close() {
-        arrival.close();
+        localWrite.close();
         poll.close();
         Optional.ofNullable(wholeState).ifPresent(Poll::close);
     }

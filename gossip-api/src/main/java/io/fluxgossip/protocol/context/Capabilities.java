@@ -4,7 +4,7 @@ import io.fluxgossip.protocol.message.MemberState;
 
 /**
  * The optional parts of the protocol that one run of a node supports. Each member announces them in its
- * {@link MemberState}; {@link Baselines} supplies them for members that announce none. {@code fluxgossip.proto} lists
+ * {@link MemberState}; {@link LegacyPeers} supplies them for members that announce none. {@code fluxgossip.proto} lists
  * the bits.
  */
 public record Capabilities(long bits) {

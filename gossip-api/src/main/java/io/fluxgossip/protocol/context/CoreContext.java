@@ -32,8 +32,8 @@ public final class CoreContext {
 
     private Role role = Role.MEMBER;
 
-    private final Agenda garbageCollection =
-            new Agenda(this, Timer.Kind.GARBAGE_COLLECTION, FollowUp.GARBAGE_COLLECTION);
+    private final TaskScheduler garbageCollection =
+            new TaskScheduler(this, Timer.Kind.GARBAGE_COLLECTION, FollowUp.GARBAGE_COLLECTION);
 
     public CoreContext(NodeConfig config, RandomGenerator random) {
         this.config = config;
@@ -144,8 +144,8 @@ public final class CoreContext {
         effects.add(new Effect.Arm(timer, delayMillis));
     }
 
-    /** Returns the agenda on which topics schedule their purging, which may be hours away. */
-    public Agenda garbageCollection() {
+    /** Returns the scheduler on which topics schedule their purging, which may be hours away. */
+    public TaskScheduler garbageCollection() {
         return garbageCollection;
     }
 

@@ -5,10 +5,10 @@ import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.ExpiryTimers;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Absences;
 import io.fluxgossip.protocol.membership.Peers;
@@ -64,7 +64,7 @@ public final class KeptEvents {
 
     private final ExpiryTimers timers;
 
-    private final Agenda.Task purge;
+    private final TaskScheduler.Task purge;
     private final Runnable onEventsReleased;
 
     /** @param onEventsReleased runs when waiting events are released although no entry has changed */
@@ -95,7 +95,7 @@ public final class KeptEvents {
      * @param updates empty if only a watermark has advanced, which can release events that wait for earlier ones
      */
     public void onReplicaChanged(List<Update> updates) {
-        long arrivalsBefore = senders.arrivals().count();
+        long arrivalsBefore = senders.recentEvents().count();
         for (Update update : updates) {
             Entry entry = update.entry();
             if (entry == null || entry.isTombstone()) {
@@ -107,7 +107,7 @@ public final class KeptEvents {
         }
         senders.settleWaitingEvents();
         // Updates wake subscribers by themselves. Events that were released without an update need an extra effect.
-        if (updates.isEmpty() && senders.arrivals().count() > arrivalsBefore) {
+        if (updates.isEmpty() && senders.recentEvents().count() > arrivalsBefore) {
             onEventsReleased.run();
         }
         armExpiry();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Puts the events of one event topic in order, for each {@link Sender} separately, like the reorder buffer of TCP.
  *
  * <p>An event <i>waits</i> until each earlier event of its sender has arrived or can no longer arrive. Then it is
- * <i>settled</i>, and is added to {@link Arrivals}, which subscribers follow. An event is settled when
+ * <i>settled</i>, and is added to {@link RecentEvents}, which subscribers follow. An event is settled when
  *
  * <ul>
  *   <li>it has the number after the last settled one, or
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Such a subscriber does not wait for those old events. Once an event from before the opening of the topic has
  * arrived, the waiting events that follow it without a gap are <i>released early</i>.
  *
- * <p>The core changes this object. Subscribers call {@link #all} and {@link #arrivals} from any thread.
+ * <p>The core changes this object. Subscribers call {@link #all} and {@link #recentEvents} from any thread.
  */
 public final class Senders {
 
@@ -52,7 +52,7 @@ public final class Senders {
 
     private final CoreContext context;
     private final Replica replica;
-    private final Arrivals arrivals = new Arrivals();
+    private final RecentEvents recentEvents = new RecentEvents();
 
     /** All known senders, by the prefix of the keys of their events. */
     private final Map<Bytes, Sender> byPrefix = new ConcurrentSkipListMap<>();
@@ -84,8 +84,8 @@ public final class Senders {
     }
 
     /** Returns the most recently settled events, for subscribers. */
-    public Arrivals arrivals() {
-        return arrivals;
+    public RecentEvents recentEvents() {
+        return recentEvents;
     }
 
     // Called within the core
@@ -210,7 +210,7 @@ public final class Senders {
                 recordAge(sender, next, ageOf(Objects.requireNonNull(waiting.lease())));
             }
             sender.releaseEarly(next);
-            arrivals.add(sender, next);
+            recentEvents.add(sender, next);
         }
     }
 
@@ -244,7 +244,7 @@ public final class Senders {
         if (holdsNoSettledEvent) {
             sender.advanceFirstHeld(replica);
         }
-        arrivals.add(sender, number);
+        recentEvents.add(sender, number);
     }
 
     /**

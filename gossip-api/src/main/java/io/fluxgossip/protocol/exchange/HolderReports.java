@@ -9,8 +9,8 @@ import io.fluxgossip.protocol.membership.KnownNodes;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.protocol.topic.Denials;
 import io.fluxgossip.protocol.topic.Holders;
+import io.fluxgossip.protocol.topic.NotOpenReplies;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.LinkedHashSet;
@@ -29,7 +29,7 @@ public final class HolderReports {
     private final KnownNodes nodes;
     private final Topics topics;
     private final ConnectionPool links;
-    private final Denials denials;
+    private final NotOpenReplies notOpenReplies;
     private final PushScheduler pushScheduler;
     private final Confirmations confirmations;
 
@@ -41,14 +41,14 @@ public final class HolderReports {
             KnownNodes nodes,
             Topics topics,
             ConnectionPool links,
-            Denials denials,
+            NotOpenReplies notOpenReplies,
             PushScheduler pushScheduler,
             Confirmations confirmations) {
         this.peers = peers;
         this.nodes = nodes;
         this.topics = topics;
         this.links = links;
-        this.denials = denials;
+        this.notOpenReplies = notOpenReplies;
         this.pushScheduler = pushScheduler;
         this.confirmations = confirmations;
     }
@@ -72,14 +72,14 @@ public final class HolderReports {
 
     /** Tells a peer by a prune that a topic is not open here. */
     void deny(NodeId peer, String topic) {
-        denials.add(peer, topic);
+        notOpenReplies.add(peer, topic);
         pushScheduler.sendUrgent(peer, new Message.Prune(topic, /* closed= */ true));
     }
 
     /** Returns those of these requested topics that the answer has to name as not open. A baseline is sent prunes. */
     List<String> denyInAnswer(NodeId peer, List<String> notOpen) {
         if (nodes.capabilitiesOf(peer).reportsTopics()) {
-            notOpen.forEach(topic -> denials.add(peer, topic));
+            notOpen.forEach(topic -> notOpenReplies.add(peer, topic));
             return notOpen;
         }
         notOpen.forEach(topic -> deny(peer, topic));
@@ -87,7 +87,7 @@ public final class HolderReports {
     }
 
     public void onTopicOpened(OpenTopic topic) {
-        takeBackDenials(topic, peers.all());
+        takeBackNotOpenReplies(topic, peers.all());
     }
 
     /** Notifies the connected peers. Other holders learn it from the answer to their next message about the topic. */
@@ -100,14 +100,14 @@ public final class HolderReports {
         }
     }
 
-    /** A member that returns may have kept this node as a member, and so its denials. */
+    /** A member that returns may have kept this node as a member, and so its replies that topics are not open. */
     public void onMembersChanged() {
-        denials.forgetDeparted();
-        topics.all().forEach(topic -> takeBackDenials(topic, peers.arrived()));
+        notOpenReplies.forgetDeparted();
+        topics.all().forEach(topic -> takeBackNotOpenReplies(topic, peers.arrived()));
     }
 
-    private void takeBackDenials(OpenTopic topic, List<NodeId> candidates) {
-        List<NodeId> denied = denials.possiblyDenied(topic.name(), candidates);
+    private void takeBackNotOpenReplies(OpenTopic topic, List<NodeId> candidates) {
+        List<NodeId> denied = notOpenReplies.possiblyDenied(topic.name(), candidates);
         boolean needsQuestions = topic.holders().areFew() || !denied.isEmpty();
         denied.forEach(topic.holders()::doubt);
         if (needsQuestions) {

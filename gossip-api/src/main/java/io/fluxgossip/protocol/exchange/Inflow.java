@@ -24,7 +24,7 @@ final class Inflow {
     final long startMillis;
 
     final PushBacklog backlog = new PushBacklog();
-    final SourceContest.Standing standing;
+    final SlowSourceDetector.Standing standing;
 
     /** The last bulk of each topic. */
     private final Map<String, Reached> reached = new SparseMap<>();
@@ -42,7 +42,7 @@ final class Inflow {
     Inflow(PeerSync sync, long nowMillis) {
         this.sync = sync;
         startMillis = nowMillis;
-        standing = new SourceContest.Standing(nowMillis);
+        standing = new SlowSourceDetector.Standing(nowMillis);
         lastBulkMillis = nowMillis;
     }
 

@@ -193,7 +193,7 @@ public final class PeerSyncs implements PullRequests {
                 .toList();
         NodeId origin = version.origin();
         sources.queryPusher(topic, origin);
-        if (!candidates.isEmpty() && sources.arrivalOf(topic, origin) == Sources.Arrival.NONE) {
+        if (!candidates.isEmpty() && sources.transferStateOf(topic, origin) == Sources.TransferState.NONE) {
             NodeId peer = candidates.get(context.random().nextInt(candidates.size()));
             tryRequest(
                     peer,

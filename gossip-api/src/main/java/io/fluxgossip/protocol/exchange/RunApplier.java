@@ -108,7 +108,7 @@ public final class RunApplier {
         List<Run> runs = membership
                 .roleOf(peer)
                 .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
-        topic.room().makeRoomFor(runs);
+        topic.fullTopicPolicy().makeRoomFor(runs);
         boolean isPushed = coverage == Coverage.PUSHED || coverage == Coverage.PUSHED_TO_RELAY;
         boolean isBulk = !isPushed && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
 

@@ -1,8 +1,8 @@
 package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.Baselines;
 import io.fluxgossip.protocol.context.Capabilities;
+import io.fluxgossip.protocol.context.LegacyPeers;
 import io.fluxgossip.protocol.membership.MemberTable.Row;
 import io.fluxgossip.protocol.message.MemberState;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ public final class KnownNodes {
     private static final int MAX_PENDING = 1_024;
 
     private final MemberTable table;
-    private final Baselines baselines = new Baselines();
+    private final LegacyPeers legacyPeers = new LegacyPeers();
     private final Map<NodeId, MemberState> pending = new LinkedHashMap<>();
 
     public KnownNodes(NodeId self) {
@@ -54,14 +54,14 @@ public final class KnownNodes {
         return pending.containsKey(node) || table.get(node) != null;
     }
 
-    public Baselines baselines() {
-        return baselines;
+    public LegacyPeers legacyPeers() {
+        return legacyPeers;
     }
 
     /** Returns what a member supports. A simulation without membership has nodes of this version only. */
     public Capabilities capabilitiesOf(NodeId member) {
         Row row = table.get(member);
-        return row == null ? Capabilities.OWN : baselines.capabilitiesOf(row.memberState());
+        return row == null ? Capabilities.OWN : legacyPeers.capabilitiesOf(row.memberState());
     }
 
     /** Returns whether all present members have a capability. Observers are ignored. */
@@ -69,6 +69,6 @@ public final class KnownNodes {
         return table.all().stream()
                 .map(Row::memberState)
                 .filter(member -> member.isPresent() && !member.isObserver())
-                .allMatch(member -> capability.test(baselines.capabilitiesOf(member)));
+                .allMatch(member -> capability.test(legacyPeers.capabilitiesOf(member)));
     }
 }

@@ -125,8 +125,8 @@ final class MemberTable {
             return reachedBy;
         }
 
-        void setReachedBy(NodeId helper) {
-            reachedBy = helper;
+        void setReachedBy(NodeId prober) {
+            reachedBy = prober;
         }
 
         Set<NodeId> accusers() {
@@ -208,7 +208,7 @@ final class MemberTable {
         return revision;
     }
 
-    /** Increases the revision, by which {@link Roster} reports changes. */
+    /** Increases the revision, by which {@link QuorumMembers} reports changes. */
     void markChanged() {
         revision++;
     }

@@ -46,7 +46,7 @@ public final class Membership {
     private final ProbeDetector probes;
     private final MemberGossip gossip;
     private final MemberRounds rounds;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
 
     public Membership(
             CoreContext context, Peers peers, KnownNodes nodes, PeerSelection selection, MemberMessenger messenger) {
@@ -58,14 +58,14 @@ public final class Membership {
         health = new LocalHealth(context);
         MemberUpdates updates = new MemberUpdates(context, table);
         local = new LocalMember(updates);
-        roster = new Roster(table, local, peers, selection);
+        quorumMembers = new QuorumMembers(table, local, peers, selection);
         heartbeats = new HeartbeatDetector(context, detection.interval().toMillis());
         changes = new MemberChanges(context, table, updates, heartbeats);
         suspicions = new Suspicions(context, table, changes);
         peers.setLeaveTest(this::hasLeft);
         probes = new ProbeDetector(
                 context,
-                new Helpers(context, peers.withoutObservers(), nodes, selection, messenger),
+                new IndirectProbers(context, peers.withoutObservers(), nodes, selection, messenger),
                 table,
                 suspicions,
                 health,
@@ -86,7 +86,7 @@ public final class Membership {
     /** Publishes the first state of this node, and starts the periodic rounds. */
     public void join(MemberState self) {
         local.join(self);
-        roster.setFirst(!self.isJoining());
+        quorumMembers.setFirst(!self.isJoining());
         rounds.start();
     }
 
@@ -114,7 +114,7 @@ public final class Membership {
         local.markJoined();
         table.markChanged();
         if (isFirst) {
-            roster.setFirst(true);
+            quorumMembers.setFirst(true);
         }
     }
 
@@ -123,8 +123,8 @@ public final class Membership {
         return gossip.namesake();
     }
 
-    public Roster roster() {
-        return roster;
+    public QuorumMembers quorumMembers() {
+        return quorumMembers;
     }
 
     /** Marks this node as leaving, and publishes that if it belongs to a cluster. */
@@ -191,7 +191,7 @@ public final class Membership {
         }
         peers.set(view, context.nowMillis());
         peers.setObservers(Set.copyOf(table.presentObservers()));
-        roster.onPeersChanged();
+        quorumMembers.onPeersChanged();
         return true;
     }
 

@@ -14,7 +14,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
     /** A sparing probe sends to its member at every attempt whose number is a multiple of this. */
     private static final int SPARING_PERIOD = 8;
 
-    /** The attempt in which many helpers are asked about a member whose address refuses connections. */
+    /** The attempt in which many probers are asked about a member whose address refuses connections. */
     private static final int WIDE_ATTEMPT = 2;
 
     /** What follows if the attempt gets no answer. */
@@ -43,7 +43,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         FULL,
         /** Other nodes probe the member too, so most attempts only let time pass. */
         SPARING,
-        /** This node receives nothing at all, so it also asks no helpers. */
+        /** This node receives nothing at all, so it also asks no probers. */
         ISOLATED
     }
 
@@ -56,10 +56,10 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         /** Dials the member again. */
         REDIAL,
         /** Sends ping-reqs through a few connected members. */
-        HELPERS,
-        /** May also dial a neighbour of the member as a helper. */
-        DIAL_HELPER,
-        MANY_HELPERS,
+        PROBERS,
+        /** May also dial a neighbour of the member as a prober. */
+        DIAL_PROBER,
+        MANY_PROBERS,
         /** Probes some other member, whose answer shows that this node is not the one that is cut off. */
         WITNESS,
         /** Sends ping-reqs through the neighbours of the member. */
@@ -67,7 +67,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
     }
 
     /**
-     * A single message may simply have been lost, so the first attempt uses no helpers if the member can be dialled.
+     * A single message may simply have been lost, so the first attempt uses no probers if the member can be dialled.
      */
     Set<Action> plan() {
         Set<Action> plan = EnumSet.noneOf(Action.class);
@@ -79,9 +79,9 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
             plan.add(Action.RENEW);
         }
         if (pace == Pace.FULL && (route != Route.DIRECT || number > 1)) {
-            addHelpers(plan);
+            addProbers(plan);
         } else if (pace == Pace.SPARING && (number == 2 || isLast)) {
-            plan.add(Action.HELPERS);
+            plan.add(Action.PROBERS);
         }
         if (isLast && pace != Pace.ISOLATED) {
             plan.add(Action.NEIGHBOURS);
@@ -89,13 +89,13 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         return plan;
     }
 
-    private void addHelpers(Set<Action> plan) {
-        plan.add(Action.HELPERS);
+    private void addProbers(Set<Action> plan) {
+        plan.add(Action.PROBERS);
         if (route != Route.DIRECT) {
-            plan.add(Action.DIAL_HELPER);
+            plan.add(Action.DIAL_PROBER);
         }
         if (route == Route.REFUSED && number == WIDE_ATTEMPT) {
-            plan.add(Action.MANY_HELPERS);
+            plan.add(Action.MANY_PROBERS);
         }
         if (stage != Stage.EARLY) {
             plan.add(Action.WITNESS);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Failure detection by probes (SWIM; Das, Gupta and Motivala, DSN 2002), a part of {@link Membership}. Every
  * request starts a probe, and any message of the member ends it. After each timeout the probe is retried with a
  * <i>ping-req</i>: a message that names the member. The member itself acknowledges it at once. Other members, the
- * <i>helpers</i>, pass it on and send an <i>indirect ack</i> when the member answers, which also ends the probe.
+ * <i>probers</i>, pass it on and send an <i>indirect ack</i> when the member answers, which also ends the probe.
  *
  * <p>There are two kinds of probes:
  *
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * unless messages are being lost, and while this node is isolated: it lasts as long, but sends only in its first,
  * second, every eighth and last attempt. {@link ProbeAttempt} decides who is asked in each attempt.
  *
- * <p>If the member cannot be dialled, only helpers are used, with at most two more attempts before the suspicion,
+ * <p>If the member cannot be dialled, only probers are used, with at most two more attempts before the suspicion,
  * and two after its timeout. If its address refuses connections, its process has probably ended, so a final probe
  * begins at once: see {@link #onConnectionRefused}. With detection by heartbeats, requests start no probes, but the
  * rest applies.
@@ -49,7 +49,7 @@ final class ProbeDetector {
     /** Attempts between the timeout of a suspicion and the failure, as a multiple of {@link Detection#tries}. */
     private static final int FINAL_TRIES_FACTOR = 2;
 
-    /** Number of attempts through helpers for a member that cannot be dialled. */
+    /** Number of attempts through probers for a member that cannot be dialled. */
     private static final int INDIRECT_ONLY_TRIES = 2;
 
     /** The default of {@link #refusalTimeoutMillis}, as a multiple of {@link Detection#timeout}. */
@@ -58,14 +58,14 @@ final class ProbeDetector {
     /** Number of attempts in a row during which other messages must arrive for an accusation to be public. */
     private static final int RECEIVING_TRIES = 2;
 
-    /** While more probes run, as after the loss of a zone, only their last attempts dial helpers. */
+    /** While more probes run, as after the loss of a zone, only their last attempts dial probers. */
     private static final int FEW_PROBES = 8;
 
-    /** Largest number of members that this node probes as a helper at the same time. */
+    /** Largest number of members that this node probes as a prober at the same time. */
     private static final int MAX_INDIRECT_TARGETS = 1_024;
 
     private final CoreContext context;
-    private final Helpers helpers;
+    private final IndirectProbers probers;
     private final Detection detection;
     private final MemberTable table;
     private final Suspicions suspicions;
@@ -75,7 +75,7 @@ final class ProbeDetector {
     /** The running probes, by the member whose answer is awaited. */
     private final Map<NodeId, Probe> probes = new LinkedHashMap<>();
 
-    /** For each member that this node probes as a helper, the peers that wait for an indirect ack. */
+    /** For each member that this node probes as a prober, the peers that wait for an indirect ack. */
     private final Map<NodeId, Set<NodeId>> requestersByTarget = new LinkedHashMap<>();
 
     /** How long an address must refuse connections before its process is considered ended. */
@@ -102,7 +102,7 @@ final class ProbeDetector {
         /** Number of attempts in a row, up to the last timeout, during which this node has received any message. */
         int receivingTries;
 
-        /** Whether dialling the member has failed, so that only helpers can reach it. */
+        /** Whether dialling the member has failed, so that only probers can reach it. */
         boolean isUndiallable;
 
         boolean hasAskedNeighbours;
@@ -136,13 +136,13 @@ final class ProbeDetector {
 
     ProbeDetector(
             CoreContext context,
-            Helpers helpers,
+            IndirectProbers probers,
             MemberTable table,
             Suspicions suspicions,
             LocalHealth health,
             MemberMessenger messenger) {
         this.context = context;
-        this.helpers = helpers;
+        this.probers = probers;
         this.detection = context.config().detection();
         this.table = table;
         this.suspicions = suspicions;
@@ -271,13 +271,13 @@ final class ProbeDetector {
     private void suspect(NodeId peer, Probe probe) {
         suspicions.suspectOrFail(peer, /* isFinal= */ false, probe.isReceiving());
         if (probe.isReceiving()) {
-            helpers.select(peer, /* mayDialNeighbour= */ false).forEach(messenger::contact);
+            probers.select(peer, /* mayDialNeighbour= */ false).forEach(messenger::contact);
         }
     }
 
     /**
      * Called when a present member could not be dialled, for another reason than a refusal. Its probe continues through
-     * helpers at once, and an ordinary one has at most two attempts left.
+     * probers at once, and an ordinary one has at most two attempts left.
      */
     void onUnreachable(NodeId peer) {
         endRenewal(peer);
@@ -297,7 +297,7 @@ final class ProbeDetector {
     /**
      * Called when the address of a present member has refused a connection. Its process has ended, or a proxy in
      * front of it restarts, or the member only dials out. So a final probe begins, which dials again and uses
-     * helpers. The member is suspected after two attempts, and has failed if it is still refused after
+     * probers. The member is suspected after two attempts, and has failed if it is still refused after
      * {@link #refusalTimeoutMillis}.
      *
      * <p>A member that is leaving is only treated as unreachable, which gives it the usual time: it may have sent
@@ -360,12 +360,12 @@ final class ProbeDetector {
         if (plan.contains(Action.PING)) {
             messenger.send(peer, new Message.PingReq(peer));
         }
-        if (plan.contains(Action.HELPERS)) {
-            askHelpers(peer, plan);
+        if (plan.contains(Action.PROBERS)) {
+            askProbers(peer, plan);
         }
         if (plan.contains(Action.NEIGHBOURS) && !probe.hasAskedNeighbours) {
             probe.hasAskedNeighbours = true;
-            askThrough(helpers.selectLast(peer, suspicions.isConfirmedByOthers(peer)), peer);
+            askThrough(probers.selectLast(peer, suspicions.isConfirmedByOthers(peer)), peer);
         }
         armTimeout(peer, probe);
     }
@@ -384,20 +384,20 @@ final class ProbeDetector {
         }
     }
 
-    private void askHelpers(NodeId peer, Set<Action> plan) {
-        Set<NodeId> selected = helpers.select(peer, plan.contains(Action.DIAL_HELPER) && probes.size() <= FEW_PROBES);
-        if (plan.contains(Action.MANY_HELPERS)) {
-            selected.addAll(helpers.selectMany(peer));
+    private void askProbers(NodeId peer, Set<Action> plan) {
+        Set<NodeId> selected = probers.select(peer, plan.contains(Action.DIAL_PROBER) && probes.size() <= FEW_PROBES);
+        if (plan.contains(Action.MANY_PROBERS)) {
+            selected.addAll(probers.selectMany(peer));
         }
         askThrough(selected, peer);
         if (plan.contains(Action.WITNESS)) {
-            helpers.selectWitness(peer, selected)
+            probers.selectWitness(peer, selected)
                     .ifPresent(witness -> messenger.send(witness, new Message.PingReq(witness)));
         }
     }
 
     private void askThrough(Collection<NodeId> selected, NodeId target) {
-        selected.forEach(helper -> messenger.send(helper, new Message.PingReq(target)));
+        selected.forEach(prober -> messenger.send(prober, new Message.PingReq(target)));
     }
 
     /** Only final probes are sparing, since all nodes run them. */
@@ -423,9 +423,9 @@ final class ProbeDetector {
                 : hasRefusalTimedOut(refusedSince - detection.timeout().toMillis());
     }
 
-    /** Sends one ping-req for an absent member to some helpers, without starting a probe. */
+    /** Sends one ping-req for an absent member to some probers, without starting a probe. */
     void probeThroughOthers(NodeId target) {
-        askThrough(helpers.select(target, /* mayDialNeighbour= */ true), target);
+        askThrough(probers.select(target, /* mayDialNeighbour= */ true), target);
     }
 
     /** Drops all running probes, after this node was paused and may have missed their answers. */
@@ -468,18 +468,18 @@ final class ProbeDetector {
         suspicions.onSignOfLife(member);
     }
 
-    /** Ends the probe of {@code target}, since {@code helper} has reached it. That helper is preferred next time. */
-    void onIndirectAck(NodeId target, NodeId helper) {
+    /** Ends the probe of {@code target}, since {@code prober} has reached it. That prober is preferred next time. */
+    void onIndirectAck(NodeId target, NodeId prober) {
         onAnswered(target);
         Row row = table.get(target);
         if (row != null) {
-            row.setReachedBy(helper);
+            row.setReachedBy(prober);
         }
     }
 
     /**
      * Handles a ping-req: acknowledges it if this node is the target, and otherwise passes it on to the target. A
-     * helper starts no probe of its own, since probes would then cause further probes.
+     * prober starts no probe of its own, since probes would then cause further probes.
      */
     void onPingReq(NodeId requester, NodeId target) {
         if (target.equals(context.self())) {

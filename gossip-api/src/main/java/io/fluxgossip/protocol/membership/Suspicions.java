@@ -56,7 +56,7 @@ final class Suspicions {
         }
     }
 
-    /** Ends a private suspicion of a member that has sent a message, or has answered a helper. */
+    /** Ends a private suspicion of a member that has sent a message, or has answered a prober. */
     void onSignOfLife(NodeId member) {
         Row row = table.get(member);
         if (row != null) {

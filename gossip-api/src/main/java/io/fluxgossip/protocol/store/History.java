@@ -42,7 +42,7 @@ public final class History {
     private long droppedUpTo;
 
     /** The transfers of this history that are under way. */
-    private List<Pass> passes = List.of();
+    private List<HistoryTransfer> transfers = List.of();
 
     History(NodeId origin, GcWatermark gcWatermark) {
         this.origin = origin;
@@ -149,20 +149,20 @@ public final class History {
         entries.remove(entry.timestamp());
     }
 
-    void addPass(Pass pass) {
-        passes = Stream.concat(passes.stream(), Stream.of(pass)).toList();
+    void addPass(HistoryTransfer transfer) {
+        transfers = Stream.concat(transfers.stream(), Stream.of(transfer)).toList();
     }
 
-    void removePass(Pass pass) {
-        passes = passes.stream().filter(other -> !other.equals(pass)).toList();
+    void removePass(HistoryTransfer transfer) {
+        transfers = transfers.stream().filter(other -> !other.equals(transfer)).toList();
     }
 
     /**
      * Offers an entry that a write with this timestamp has superseded to the passes, which may not have sent it yet.
      */
     void onSuperseded(Entry entry, long byTimestamp) {
-        for (int i = 0; i < passes.size(); i++) {
-            passes.get(i).onSuperseded(entry, byTimestamp);
+        for (int i = 0; i < transfers.size(); i++) {
+            transfers.get(i).onSuperseded(entry, byTimestamp);
         }
     }
 

@@ -40,7 +40,7 @@ final class SegmentReader {
     private int entryPosition;
     private int tombstonePosition;
 
-    /** The superseded entries of the range that a {@link Pass} has kept, oldest first. */
+    /** The superseded entries of the range that a {@link HistoryTransfer} has kept, oldest first. */
     private final Iterator<Entry> superseded;
 
     private @Nullable Entry nextSuperseded;

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Streams to a peer all entries of a topic that it lacks, when they are too many for one answer. The stream consists of
  * <i>pieces</i> of limited size, and each is computed when the peer requests it. Used by the thread that runs the core.
  *
- * <p>The reader makes a {@link Pass} over each history, from the peer's watermark to the one that this node had at the
- * start. Then it sends the ranges that are held after gaps. Further passes may follow with what was written meanwhile,
- * until one finds nothing.
+ * <p>The reader makes a {@link HistoryTransfer} over each history, from the peer's watermark to the one that this node
+ * had at the start. Then it sends the ranges that are held after gaps. Further passes may follow with what was written
+ * meanwhile, until one finds nothing.
  */
 public final class StateReader implements PieceReader {
 
@@ -41,7 +41,7 @@ public final class StateReader implements PieceReader {
     private final Settings settings;
 
     /** The unfinished part of the current pass. */
-    private final NavigableMap<NodeId, Pass> passes = new TreeMap<>();
+    private final NavigableMap<NodeId, HistoryTransfer> transfers = new TreeMap<>();
 
     private int passCount;
 
@@ -114,7 +114,7 @@ public final class StateReader implements PieceReader {
         histories.forEach((origin, history) -> {
             long upTo = Math.min(history.watermark(), ends == null ? Long.MAX_VALUE : ends.watermark(origin));
             if (upTo > positionIn(origin)) {
-                passes.put(origin, new Pass(history, positionIn(origin), upTo, settings.supersededBytes));
+                transfers.put(origin, new HistoryTransfer(history, positionIn(origin), upTo, settings.supersededBytes));
             }
             if (passCount == 1
                     && ends == null
@@ -131,20 +131,21 @@ public final class StateReader implements PieceReader {
 
     /** Adds the rest of the current pass, and returns whether all of it fits. */
     private boolean continuePass(Budget budget, List<Run> segments) {
-        while (!passes.isEmpty()) {
-            NodeId origin = passes.firstKey();
-            Pass pass = passes.firstEntry().getValue();
-            Run segment =
-                    budget.isSpent() || positionIn(origin) >= pass.end() ? null : pass.read(positionIn(origin), budget);
+        while (!transfers.isEmpty()) {
+            NodeId origin = transfers.firstKey();
+            HistoryTransfer transfer = transfers.firstEntry().getValue();
+            Run segment = budget.isSpent() || positionIn(origin) >= transfer.end()
+                    ? null
+                    : transfer.read(positionIn(origin), budget);
             if (segment != null) {
                 segments.add(segment);
                 readUpTo.put(origin, segment.upTo());
             }
-            if (positionIn(origin) < pass.end()) {
+            if (positionIn(origin) < transfer.end()) {
                 return false;
             }
-            passes.remove(origin);
-            pass.close();
+            transfers.remove(origin);
+            transfer.close();
         }
         return true;
     }
@@ -183,7 +184,7 @@ public final class StateReader implements PieceReader {
 
     @Override
     public void close() {
-        passes.values().forEach(Pass::close);
-        passes.clear();
+        transfers.values().forEach(HistoryTransfer::close);
+        transfers.clear();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each member is known to hold the topic, known to lack it, or unknown. Only its own word moves it out of the last
  * group, so an unknown member is treated like a holder. A member that has said that it lacks a topic takes that back
- * when it opens it: see {@link Denials}.
+ * when it opens it: see {@link NotOpenReplies}.
  *
  * <p>If the answers so far suggest that the holders are <i>few</i>, all unknown members are asked. Otherwise that would
  * cost each of many nodes a message to each other one, and change no partner. A member is also asked if it is

@@ -73,8 +73,8 @@ public final class OpenTopic {
 
     private final DroppedValues droppedValues;
 
-    private final Room room;
-    private final Following following;
+    private final FullTopicPolicy fullTopicPolicy;
+    private final ObserverPruning observerPruning;
 
     /** The position of the journal; null if the topic is not durable. */
     private @Nullable JournalCursor journal;
@@ -107,14 +107,14 @@ public final class OpenTopic {
                 new EventRetention(new KeptEvents(context, config, replica, peers, this::reportChangedDigest), replica);
         };
         this.leasesSinceClockStep = new LeasesSinceClockStep(replica);
-        this.room = new Room(context, config.name(), replica, peers, retention, this::commit);
-        this.following = new Following(context, this);
+        this.fullTopicPolicy = new FullTopicPolicy(context, config.name(), replica, peers, retention, this::commit);
+        this.observerPruning = new ObserverPruning(context, this);
         this.mode = config.mode();
         this.peers = peers;
         this.holders = new Holders(context, peers, this::mayRead);
         Topology topology = config.topology();
         this.neighbours = topology == null ? null : new Neighbours(context, this, topology);
-        replica.setMembers(new Members());
+        replica.setMembers(new ReplicaMembers());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
         if (config.isDurable() && retention instanceof StateRetention state) {
@@ -126,7 +126,7 @@ public final class OpenTopic {
     }
 
     /** Answers the replica's questions about members. */
-    private final class Members implements MemberKnowledge {
+    private final class ReplicaMembers implements MemberKnowledge {
         @Override
         public boolean isPresent(NodeId origin) {
             return peers.isPresent(origin);
@@ -320,13 +320,13 @@ public final class OpenTopic {
     }
 
     /** Returns the part that makes room for writes, and has refused entries sent again. */
-    public Room room() {
-        return room;
+    public FullTopicPolicy fullTopicPolicy() {
+        return fullTopicPolicy;
     }
 
     /** Returns the part that removes from an observer what the members do not hold. */
-    public Following following() {
-        return following;
+    public ObserverPruning observerPruning() {
+        return observerPruning;
     }
 
     /** Removes the writes of an origin after a watermark, and returns the updates. */
@@ -494,7 +494,7 @@ public final class OpenTopic {
         }
         retention.onUpdates(updates);
         if (!replica.holdsEvents()) {
-            room.scheduleCheckIfRefused();
+            fullTopicPolicy.scheduleCheckIfRefused();
         }
     }
 

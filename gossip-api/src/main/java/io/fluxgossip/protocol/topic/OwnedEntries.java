@@ -3,8 +3,8 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Peers;
@@ -53,7 +53,7 @@ final class OwnedEntries {
     private final Deque<Bytes> dueKeys = new ArrayDeque<>();
 
     /** Checks the absent owners. */
-    private final Agenda.Task review;
+    private final TaskScheduler.Task review;
 
     /** The keys that one run of a node owns, and whether that node was present at the last change of the members. */
     private static final class Owner {

@@ -3,9 +3,9 @@ package io.fluxgossip.protocol.topic;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Counter;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -57,10 +57,10 @@ public final class Tombstones {
     /** The tombstones that still have their keys, in the order of their arrival. */
     private final Deque<KeyedTombstone> keyedTombstones = new ArrayDeque<>();
 
-    private final Agenda.Task check;
+    private final TaskScheduler.Task check;
 
     /** The wall-clock time at which the oldest tombstone is purged, as of the last check. */
-    private long nextPurgeWallMillis = Agenda.NEVER;
+    private long nextPurgeWallMillis = TaskScheduler.NEVER;
 
     /** The GC watermark of the replica when it was last checked. */
     private long lastGcWatermark;
@@ -150,12 +150,13 @@ public final class Tombstones {
         long oldestMillis = keyedTombstones.stream()
                 .mapToLong(tombstone -> tombstone.entry().writtenMillis() + 1)
                 .min()
-                .orElse(Agenda.NEVER);
+                .orElse(TaskScheduler.NEVER);
         if (replica.dormantCount() > 0) {
             oldestMillis = Math.min(
                     oldestMillis, ((replica.timestampCoveringOldestDormant(1) - 1) >> Version.COUNTER_BITS) + 1);
         }
-        nextPurgeWallMillis = oldestMillis == Agenda.NEVER ? Agenda.NEVER : whenCutoffReaches(oldestMillis);
+        nextPurgeWallMillis =
+                oldestMillis == TaskScheduler.NEVER ? TaskScheduler.NEVER : whenCutoffReaches(oldestMillis);
         onClockChecked();
         if (!keyedTombstones.isEmpty()) {
             scheduleIn(keyedTombstones.getFirst().sinceMillis() + keyRetentionMillis() - context.nowMillis());
@@ -170,7 +171,7 @@ public final class Tombstones {
 
     /** Brings the next purge forward if the wall clock has been set ahead. */
     void onClockChecked() {
-        if (nextPurgeWallMillis != Agenda.NEVER) {
+        if (nextPurgeWallMillis != TaskScheduler.NEVER) {
             scheduleIn(nextPurgeWallMillis - context.wallMillis());
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.ConnectedCores;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class MemberInquiryTest {
     private final NodeId self = ConnectedCores.id(0);
     private final NodeId member = ConnectedCores.id(1);
 
-    private long ask(Inquiry direction) {
+    private long ask(InquiryDirection direction) {
         return cores.await(self, Goal.state(ConnectedCores.TOPIC, direction, Quorum.ALL, null));
     }
 
@@ -29,16 +29,16 @@ class MemberInquiryTest {
     void equalStateIsProvenByOneRequest() {
         cores.write(self, "k");
 
-        assertThat(cores.isMet(ask(Inquiry.MEMBER_HOLDS_OURS))).isTrue();
+        assertThat(cores.isMet(ask(InquiryDirection.MEMBER_HOLDS_OURS))).isTrue();
         assertThat(requests()).isOne();
     }
 
     @Test
     void callersThatArriveDuringAProofShareTheNextOne() {
         cores.hold(sent -> sent.message() instanceof Message.ReceiptAnswer);
-        long first = ask(Inquiry.MEMBER_HOLDS_OURS);
-        long second = ask(Inquiry.MEMBER_HOLDS_OURS);
-        long third = ask(Inquiry.MEMBER_HOLDS_OURS);
+        long first = ask(InquiryDirection.MEMBER_HOLDS_OURS);
+        long second = ask(InquiryDirection.MEMBER_HOLDS_OURS);
+        long third = ask(InquiryDirection.MEMBER_HOLDS_OURS);
         assertThat(requests()).isOne();
 
         cores.deliverHeld();
@@ -53,7 +53,7 @@ class MemberInquiryTest {
     void memberThatIsBehindConfirmsWhenThePushArrives() {
         cores.hold(sent -> sent.message() instanceof Message.Push);
         cores.write(self, "k");
-        long call = ask(Inquiry.MEMBER_HOLDS_OURS);
+        long call = ask(InquiryDirection.MEMBER_HOLDS_OURS);
         assertThat(cores.receipts(call)).containsEntry(member, Receipt.BEHIND);
 
         cores.release();
@@ -64,7 +64,7 @@ class MemberInquiryTest {
     @Test
     void lostRequestIsRepeated() {
         cores.hold(sent -> true);
-        long call = ask(Inquiry.MEMBER_HOLDS_OURS);
+        long call = ask(InquiryDirection.MEMBER_HOLDS_OURS);
         cores.hold(sent -> false);
         assertThat(cores.isMet(call)).isFalse();
 
@@ -77,7 +77,7 @@ class MemberInquiryTest {
     @Test
     void requestOfACancelledCallIsNotRepeated() {
         cores.hold(sent -> sent.message() instanceof Message.ReceiptRequest);
-        cores.cancel(self, ask(Inquiry.MEMBER_HOLDS_OURS));
+        cores.cancel(self, ask(InquiryDirection.MEMBER_HOLDS_OURS));
 
         cores.advance(10_000);
 
@@ -88,7 +88,7 @@ class MemberInquiryTest {
     void writeOfTheMemberIsFetchedIfItsPushIsLost() {
         cores.hold(sent -> sent.message() instanceof Message.Push || sent.message() instanceof Message.Announce);
         cores.write(member, "k");
-        long call = ask(Inquiry.WE_HOLD_MEMBERS);
+        long call = ask(InquiryDirection.WE_HOLD_MEMBERS);
         assertThat(cores.isMet(call)).isEqualTo(cores.holds(self, "k"));
 
         cores.advance(1_000);
@@ -100,7 +100,7 @@ class MemberInquiryTest {
     @Test
     void confirmationIsRevokedWhenTheMemberClosesTheTopicAndRenewedWhenItOpensIt() {
         cores.write(self, "k");
-        long call = ask(Inquiry.MEMBER_HOLDS_OURS);
+        long call = ask(InquiryDirection.MEMBER_HOLDS_OURS);
 
         cores.close(member);
         assertThat(cores.receipts(call)).containsEntry(member, Receipt.NOT_OPEN);

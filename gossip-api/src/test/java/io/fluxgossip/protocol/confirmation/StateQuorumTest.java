@@ -10,7 +10,7 @@ import io.fluxgossip.protocol.ConnectedCores;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.Effect;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
@@ -36,7 +36,7 @@ class StateQuorumTest {
     private final NodeId self = ranked.get(11);
 
     private static Goal goal(Quorum quorum) {
-        return Goal.state(ConnectedCores.TOPIC, Inquiry.MEMBER_HOLDS_OURS, quorum, null);
+        return Goal.state(ConnectedCores.TOPIC, InquiryDirection.MEMBER_HOLDS_OURS, quorum, null);
     }
 
     private List<NodeId> askedBy(NodeId node) {

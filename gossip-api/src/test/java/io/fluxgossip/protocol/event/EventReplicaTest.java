@@ -59,10 +59,10 @@ class EventReplicaTest {
         senders.onTopicReady();
         senders.add(applied(event(1)));
         senders.add(applied(event(3, SENDER.nextHistory(), 0)));
-        assertThat(senders.arrivals().count()).isEqualTo(1);
+        assertThat(senders.recentEvents().count()).isEqualTo(1);
         senders.add(applied(event(2)));
         senders.settleWaitingEvents();
-        assertThat(senders.arrivals().count()).isEqualTo(3);
+        assertThat(senders.recentEvents().count()).isEqualTo(3);
     }
 
     /** A node whose clock was set back copies some events to its own history. Earlier events may still exist. */
@@ -70,10 +70,10 @@ class EventReplicaTest {
     void aTopicThatIsNotReadyWaitsForTheEventsBeforeACopy() {
         Senders senders = senders();
         senders.add(applied(event(2, COPIER, 0)));
-        assertThat(senders.arrivals().count()).isZero();
+        assertThat(senders.recentEvents().count()).isZero();
         senders.add(applied(event(1)));
         senders.settleWaitingEvents();
-        assertThat(senders.arrivals().count()).isEqualTo(2);
+        assertThat(senders.recentEvents().count()).isEqualTo(2);
     }
 
     @Test
@@ -81,7 +81,7 @@ class EventReplicaTest {
         Senders senders = senders();
         senders.add(applied(event(2, COPIER, 0)));
         senders.onTopicReady();
-        assertThat(senders.arrivals().count()).isEqualTo(1);
+        assertThat(senders.recentEvents().count()).isEqualTo(1);
     }
 
     @Test

@@ -62,7 +62,7 @@ class CapabilitiesTest {
         merge(silent(A));
         merge(silent(B));
 
-        nodes.baselines().onReceiptAnswer(A, B, new Message.ReceiptAnswer(1, Receipt.BEHIND, 0));
+        nodes.legacyPeers().onReceiptAnswer(A, B, new Message.ReceiptAnswer(1, Receipt.BEHIND, 0));
 
         assertThat(nodes.capabilitiesOf(A).relays()).isFalse();
         assertThat(nodes.capabilitiesOf(B).relays()).isTrue();
@@ -72,7 +72,7 @@ class CapabilitiesTest {
     void allMembersHaveACapabilityWhenTheLastOneWithoutItHasLeft() {
         merge(silent(A).announcing(Capabilities.OWN.bits()));
         merge(silent(B));
-        nodes.baselines().onReceiptAnswer(B, B, new Message.ReceiptAnswer(1, Receipt.HELD, 0));
+        nodes.legacyPeers().onReceiptAnswer(B, B, new Message.ReceiptAnswer(1, Receipt.HELD, 0));
         assertThat(nodes.allMembers(Capabilities::comparesKeys)).isFalse();
 
         merge(silent(B).as(MemberStatus.LEFT, B));

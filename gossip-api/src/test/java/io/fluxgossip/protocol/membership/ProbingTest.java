@@ -18,7 +18,7 @@ class ProbingTest {
 
     private static final long TIMEOUT = 500;
     private static final int TRIES = 8;
-    private static final int HELPERS = 3;
+    private static final int PROBERS = 3;
 
     /**
      * Duration in milliseconds of the final probe: a suspected member gets twice as many tries, the first one at once.
@@ -58,7 +58,7 @@ class ProbingTest {
     }
 
     @Test
-    void silentMemberIsProbedDirectlyThenViaThreeHelpersThenSuspected() {
+    void silentMemberIsProbedDirectlyThenViaThreeProbersThenSuspected() {
         ask("a");
         node.advance(TIMEOUT - 1);
         assertThat(node.sent).isEmpty();
@@ -68,7 +68,7 @@ class ProbingTest {
             node.sent.clear();
             node.advance(TIMEOUT);
             assertThat(node.askedAbout("a"))
-                    .hasSize(1 + HELPERS)
+                    .hasSize(1 + PROBERS)
                     .startsWith("a")
                     .doesNotHaveDuplicates();
         }
@@ -80,7 +80,7 @@ class ProbingTest {
         node.advance(1);
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.SUSPECTED);
         assertThat(node.membership.localHealth()).as("perhaps it is this node").isOne();
-        assertThat(node.contacted).as("hear of it at once").hasSize(HELPERS).doesNotContain("a");
+        assertThat(node.contacted).as("hear of it at once").hasSize(PROBERS).doesNotContain("a");
     }
 
     @Test
@@ -93,7 +93,7 @@ class ProbingTest {
     }
 
     @Test
-    void indirectAckPreventsSuspicionAndItsHelperIsPreferredNextTime() {
+    void indirectAckPreventsSuspicionAndItsProberIsPreferredNextTime() {
         ask("a");
         node.advance(TRIES * TIMEOUT);
         node.input(() -> node.membership.onIndirectAck(MembershipFixture.id("g"), MembershipFixture.id("a")));
@@ -103,13 +103,13 @@ class ProbingTest {
         for (int i = 0; i < 10; i++) {
             node.sent.clear();
             node.input(() -> node.membership.onUnreachable(MembershipFixture.id("a")));
-            assertThat(node.askedAbout("a")).startsWith("g").hasSize(HELPERS);
+            assertThat(node.askedAbout("a")).startsWith("g").hasSize(PROBERS);
             node.input(() -> node.membership.onMessageFrom(MembershipFixture.id("a")));
         }
     }
 
     @Test
-    void connectedMembersArePreferredAsHelpers() {
+    void connectedMembersArePreferredAsProbers() {
         node.connected.addAll(List.of("a", "c", "f", "stranger"));
         HashSet<String> third = new HashSet<>();
         for (int i = 0; i < 20; i++) {
@@ -126,9 +126,9 @@ class ProbingTest {
     void unreachableMemberIsProbedIndirectlyTwiceBeforeSuspicion() {
         node.input(() -> node.membership.onUnreachable(MembershipFixture.id("a")));
         node.input(() -> node.membership.onUnreachable(MembershipFixture.id("a")));
-        assertThat(node.askedAbout("a")).hasSize(HELPERS).doesNotContain("a");
+        assertThat(node.askedAbout("a")).hasSize(PROBERS).doesNotContain("a");
         node.advance(TIMEOUT);
-        assertThat(node.askedAbout("a")).hasSize(2 * HELPERS).doesNotContain("a");
+        assertThat(node.askedAbout("a")).hasSize(2 * PROBERS).doesNotContain("a");
         node.advance(TIMEOUT - 1);
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.ALIVE);
         node.advance(1);
@@ -144,7 +144,7 @@ class ProbingTest {
         node.advance(TIMEOUT - 1);
         assertThat(node.sent).isEmpty();
         node.advance(1);
-        assertThat(node.askedAbout("a")).hasSize(HELPERS);
+        assertThat(node.askedAbout("a")).hasSize(PROBERS);
     }
 
     @Test
@@ -169,7 +169,7 @@ class ProbingTest {
     void memberThatKeepsRefusingConnectionsFailsAfterNineTimeouts() {
         node.silence("a");
         node.input(() -> node.membership.onConnectionRefused(MembershipFixture.id("a")));
-        assertThat(node.askedAbout("a")).hasSize(HELPERS).doesNotContain("a");
+        assertThat(node.askedAbout("a")).hasSize(PROBERS).doesNotContain("a");
         for (int timeouts = 1; timeouts <= 9; timeouts++) {
             assertThat(node.statusOf("a")).isEqualTo(timeouts <= 2 ? MemberStatus.ALIVE : MemberStatus.SUSPECTED);
             node.advance(TIMEOUT);
@@ -305,7 +305,7 @@ class ProbingTest {
         node.receive("b", MembershipFixture.alive("a").refuting(MembershipFixture.suspected("a", "b")));
         node.sent.clear();
         node.input(() -> node.membership.onConnectionRefused(MembershipFixture.id("a")));
-        assertThat(node.askedAbout("a")).hasSize(HELPERS);
+        assertThat(node.askedAbout("a")).hasSize(PROBERS);
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.FAILED);
         node.input(() -> node.membership.onIndirectAck(MembershipFixture.id("b"), MembershipFixture.id("a")));
         assertThat(node.statusOf("a")).isEqualTo(MemberStatus.ALIVE);

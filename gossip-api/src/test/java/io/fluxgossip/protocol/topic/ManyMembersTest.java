@@ -44,13 +44,13 @@ class ManyMembersTest {
     }
 
     @Test
-    void denialsVisitMembersOnlyForATopicThatWasDenied() {
+    void notOpenRepliesVisitMembersOnlyForATopicThatWasDenied() {
         NodeId asker = new NodeId("n100007", 1);
-        Denials denials = new Denials(any -> true);
-        denials.add(asker, "rooms");
+        NotOpenReplies notOpenReplies = new NotOpenReplies(any -> true);
+        notOpenReplies.add(asker, "rooms");
 
-        assertThat(denials.possiblyDenied("flags", members)).isEmpty();
+        assertThat(notOpenReplies.possiblyDenied("flags", members)).isEmpty();
         assertThat(members.reads).isZero();
-        assertThat(denials.possiblyDenied("rooms", members)).containsExactly(asker);
+        assertThat(notOpenReplies.possiblyDenied("rooms", members)).containsExactly(asker);
     }
 }

@@ -2,13 +2,13 @@ package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.context.Agenda;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.Inquiry;
+import io.fluxgossip.protocol.context.InquiryDirection;
+import io.fluxgossip.protocol.context.TaskScheduler;
 import io.fluxgossip.protocol.context.WaitStatus;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.KnownNodes;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
@@ -20,40 +20,40 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the machines of {@link Confirmations}, each with the parts of the core that it uses. */
-final class Machines {
+final class WaitFactory {
 
     private final CoreContext context;
     private final Topics topics;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final KnownNodes nodes;
     private final ConnectionPool links;
     private final WriteTransfer transfer;
-    private final Agenda agenda;
+    private final TaskScheduler scheduler;
     private final ReceiptRouter router;
     private final ReceiptRequester writes;
     private final StateInquiries states;
     private final HolderSurvey survey;
     private final Map<String, TopicWaits> waitsByTopic = new HashMap<>();
 
-    Machines(
+    WaitFactory(
             CoreContext context,
             Topics topics,
-            Roster roster,
+            QuorumMembers quorumMembers,
             KnownNodes nodes,
             ConnectionPool links,
             WriteTransfer transfer,
-            Agenda agenda,
+            TaskScheduler scheduler,
             ReceiptRouter router,
             ReceiptRequester writes,
             StateInquiries states,
             HolderSurvey survey) {
         this.context = context;
         this.topics = topics;
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.nodes = nodes;
         this.links = links;
         this.transfer = transfer;
-        this.agenda = agenda;
+        this.scheduler = scheduler;
         this.router = router;
         this.writes = writes;
         this.states = states;
@@ -63,7 +63,7 @@ final class Machines {
     TopicWaits waitsOf(OpenTopic topic) {
         return waitsByTopic.computeIfAbsent(
                 topic.name(),
-                name -> new TopicWaits(agenda, topic, new CollectorChoice(context, roster, nodes, topic)));
+                name -> new TopicWaits(scheduler, topic, new CollectorChoice(context, quorumMembers, nodes, topic)));
     }
 
     /** Returns null if no machine has been created for the topic. */
@@ -74,7 +74,7 @@ final class Machines {
 
     void onMembersChanged() {
         for (TopicWaits topic : waitsByTopic.values()) {
-            topic.onMembersChanged(roster.present().all(), context.nowMillis());
+            topic.onMembersChanged(quorumMembers.present().all(), context.nowMillis());
         }
     }
 
@@ -88,14 +88,14 @@ final class Machines {
                 .map(topic -> goal.plan().begin(this, wait, waitsOf(topic)));
     }
 
-    Arrival arrival(Wait wait, TopicWaits topic, Version version) {
-        return new Arrival(
+    LocalWriteWait localWrite(Wait wait, TopicWaits topic, Version version) {
+        return new LocalWriteWait(
                 wait,
                 topic,
                 version,
-                roster,
+                quorumMembers,
                 transfer,
-                (quorum, selected) -> stateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, quorum, selected));
+                (quorum, selected) -> stateQuorum(wait, topic, InquiryDirection.WE_HOLD_MEMBERS, quorum, selected));
     }
 
     WriteQuorum writeQuorum(
@@ -106,21 +106,21 @@ final class Machines {
                 topic.open,
                 version,
                 selected,
-                roster,
-                arrival(wait, topic, version),
+                quorumMembers,
+                localWrite(wait, topic, version),
                 tally,
-                () -> states.poll(topic, Inquiry.MEMBER_HOLDS_OURS, wait.wake));
+                () -> states.poll(topic, InquiryDirection.MEMBER_HOLDS_OURS, wait.wake));
     }
 
     StateQuorum stateQuorum(
-            Wait wait, TopicWaits topic, Inquiry direction, Quorum quorum, @Nullable Set<NodeId> selected) {
+            Wait wait, TopicWaits topic, InquiryDirection direction, Quorum quorum, @Nullable Set<NodeId> selected) {
         Tally tally = tally(wait, topic, quorum, states.poll(topic, direction, wait.wake));
         return new StateQuorum(
                 wait,
                 topic,
                 selected,
                 context,
-                roster,
+                quorumMembers,
                 tally,
                 states.collection(topic, direction, wait.wake),
                 /* mayCollect= */ true);
@@ -137,9 +137,9 @@ final class Machines {
             @Nullable Set<NodeId> selected,
             long sinceMillis,
             long lateMillis) {
-        List<NodeId> present = roster.present().all();
+        List<NodeId> present = quorumMembers.present().all();
         boolean usesKeys = !links.canKeep(present.size())
-                && !present.stream().filter(roster::isAlive).allMatch(links::isConnected)
+                && !present.stream().filter(quorumMembers::isAlive).allMatch(links::isConnected)
                 && areKeysCheapToCompare(topic.open);
         DigestPoll.Terms terms = new DigestPoll.Terms(
                 sinceMillis,
@@ -147,15 +147,15 @@ final class Machines {
                 selected == null && quorum.needsAll(),
                 topic.followMembers(present),
                 member -> usesKeys && !links.isConnected(member));
-        Poll poll = new DigestPoll(context, agenda, topic, states, transfer, terms, wait.wake);
+        Poll poll = new DigestPoll(context, scheduler, topic, states, transfer, terms, wait.wake);
         return new StateQuorum(
                 wait,
                 topic,
                 selected,
                 context,
-                roster,
+                quorumMembers,
                 tally(wait, topic, quorum, poll),
-                states.collection(topic, Inquiry.WE_HOLD_MEMBERS, wait.wake),
+                states.collection(topic, InquiryDirection.WE_HOLD_MEMBERS, wait.wake),
                 /* mayCollect= */ usesKeys);
     }
 
@@ -169,17 +169,17 @@ final class Machines {
     }
 
     private Tally tally(Wait wait, TopicWaits topic, Quorum quorum, Poll poll) {
-        return new Tally(wait, topic.open, quorum, poll, roster, links, transfer, router);
+        return new Tally(wait, topic.open, quorum, poll, quorumMembers, links, transfer, router);
     }
 
     Readiness readiness(Wait wait, TopicWaits topic, long askAfterMillis) {
         return new Readiness(
                 wait,
-                roster,
+                quorumMembers,
                 links,
                 topics,
                 inbound(wait, topic),
-                () -> stateQuorum(wait, topic, Inquiry.WE_HOLD_MEMBERS, Quorum.HOLDERS, null),
+                () -> stateQuorum(wait, topic, InquiryDirection.WE_HOLD_MEMBERS, Quorum.HOLDERS, null),
                 askAfterMillis);
     }
 
@@ -190,7 +190,7 @@ final class Machines {
             @Override
             public WaitStatus advance() {
                 List<NodeId> alive =
-                        members.stream().filter(roster::isAlive).sorted().toList();
+                        members.stream().filter(quorumMembers::isAlive).sorted().toList();
                 catchUp.advance(alive, /* mayAsk= */ true);
                 return alive.stream().allMatch(catchUp::isDone) ? WaitStatus.MET : WaitStatus.ASKING;
             }
@@ -204,20 +204,32 @@ final class Machines {
 
     private InboundCatchUp inbound(Wait wait, TopicWaits topic) {
         return new InboundCatchUp(
-                wait, topic, roster, transfer, states.poll(topic, Inquiry.WE_HOLD_MEMBERS, wait.wake));
+                wait, topic, quorumMembers, transfer, states.poll(topic, InquiryDirection.WE_HOLD_MEMBERS, wait.wake));
     }
 
     Handover handover(Wait wait, @Nullable String onlyTopic, long maxIdleMillis) {
         return new Handover(
-                wait, roster, links, topics, survey, topic -> outbound(wait, waitsOf(topic)), onlyTopic, maxIdleMillis);
+                wait,
+                quorumMembers,
+                links,
+                topics,
+                survey,
+                topic -> outbound(wait, waitsOf(topic)),
+                onlyTopic,
+                maxIdleMillis);
     }
 
     private OutboundCatchUp outbound(Wait wait, TopicWaits topic) {
         return new OutboundCatchUp(
-                wait, topic, roster, nodes, transfer, states.poll(topic, Inquiry.MEMBER_HOLDS_OURS, wait.wake));
+                wait,
+                topic,
+                quorumMembers,
+                nodes,
+                transfer,
+                states.poll(topic, InquiryDirection.MEMBER_HOLDS_OURS, wait.wake));
     }
 
-    Collector collector(OpenTopic topic, Inquiry direction) {
-        return new Collector(context, roster, agenda, router, states, waitsOf(topic), direction);
+    Collector collector(OpenTopic topic, InquiryDirection direction) {
+        return new Collector(context, quorumMembers, scheduler, router, states, waitsOf(topic), direction);
     }
 }

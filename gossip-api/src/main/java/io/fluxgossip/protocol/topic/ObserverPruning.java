@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * may have superseded those. If some holders are not connected, the others first get 30 s to fetch the writes from
  * them. Writes that a member's digest covers are removed when a repair finds that it lacks them.
  */
-public final class Following {
+public final class ObserverPruning {
 
     /** Time in which all holders have to show that they lack a write. */
     private static final long DOUBT_MILLIS = 5_000;
@@ -43,7 +43,7 @@ public final class Following {
     /** The origins that each digest in a row has lacked, with the time of the first of these digests. */
     private final Map<NodeId, Long> lackedSinceMillis = new HashMap<>();
 
-    Following(CoreContext context, OpenTopic topic) {
+    ObserverPruning(CoreContext context, OpenTopic topic) {
         this.context = context;
         this.topic = topic;
     }

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A pass ends, covers the keys of its start, and keeps no more than its allowance. */
-class PassTest {
+class HistoryTransferTest {
 
     private static final NodeId SELF = new NodeId("n", 1);
 
@@ -27,12 +27,12 @@ class PassTest {
         }
     }
 
-    private Pass begin(ByteAllowance allowance) {
-        return new Pass(Objects.requireNonNull(replica.historyForSending(SELF)), 0, timestamp, allowance);
+    private HistoryTransfer begin(ByteAllowance allowance) {
+        return new HistoryTransfer(Objects.requireNonNull(replica.historyForSending(SELF)), 0, timestamp, allowance);
     }
 
-    private static List<String> read(Pass pass, long after, int bytes) {
-        return Objects.requireNonNull(pass.read(after, new Budget(bytes))).entries().stream()
+    private static List<String> read(HistoryTransfer transfer, long after, int bytes) {
+        return Objects.requireNonNull(transfer.read(after, new Budget(bytes))).entries().stream()
                 .map(entry -> entry.key().toUtf8() + entry.timestamp())
                 .toList();
     }
@@ -40,33 +40,33 @@ class PassTest {
     @Test
     void keyThatIsRewrittenIsSentInItsOldPlace() {
         write("a", "b", "c", "d");
-        Pass pass = begin(new ByteAllowance(1_000));
-        assertThat(read(pass, 0, 1)).containsExactly("a1");
+        HistoryTransfer transfer = begin(new ByteAllowance(1_000));
+        assertThat(read(transfer, 0, 1)).containsExactly("a1");
 
         write("a", "b", "d", "b", "e");
 
-        assertThat(read(pass, 1, 1_000)).containsExactly("b2", "c3", "d4");
+        assertThat(read(transfer, 1, 1_000)).containsExactly("b2", "c3", "d4");
     }
 
     @Test
     void keysThatAreRewrittenFirstGetTheAllowance() {
         write("a", "b", "c");
-        Pass pass = begin(new ByteAllowance(300));
+        HistoryTransfer transfer = begin(new ByteAllowance(300));
 
         write("c", "a");
 
-        assertThat(read(pass, 0, 1_000)).containsExactly("b2", "c3");
+        assertThat(read(transfer, 0, 1_000)).containsExactly("b2", "c3");
     }
 
     @Test
     void closedPassKeepsNothing() {
         ByteAllowance allowance = new ByteAllowance(1_000);
         write("a", "b");
-        Pass pass = begin(allowance);
+        HistoryTransfer transfer = begin(allowance);
         write("a");
         assertThat(allowance.tryTake(1_000)).isFalse();
 
-        pass.close();
+        transfer.close();
         write("b");
 
         assertThat(allowance.tryTake(1_000)).isTrue();

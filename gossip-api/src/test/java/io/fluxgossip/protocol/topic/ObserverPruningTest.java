@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The transitions of an observer's doubt whether the members still hold the writes of a departed node. */
-class FollowingTest {
+class ObserverPruningTest {
 
     private static final NodeId SELF = new NodeId("observer", 1);
     private static final NodeId A = new NodeId("a", 1);
@@ -28,21 +28,21 @@ class FollowingTest {
 
     private final CoreContext context = new CoreContext(NodeConfig.of(SELF), new SplittableRandom(1));
     private final Replica replica = Replica.empty(TopicConfig.of("t"), SELF);
-    private final Following following;
+    private final ObserverPruning observerPruning;
 
-    FollowingTest() {
+    ObserverPruningTest() {
         context.begin(TwoCores.NOW);
         context.becomeObserver();
         Peers peers = new Peers(SELF);
         peers.set(LiveView.of(BOTH), TwoCores.NOW);
-        following = new OpenTopic(context, peers, TopicConfig.of("t"), replica).following();
+        observerPruning = new OpenTopic(context, peers, TopicConfig.of("t"), replica).observerPruning();
         replica.apply(TwoCores.run(GONE, 0, 5, "first"), Long.MAX_VALUE, new ArrayList<>());
         replica.apply(TwoCores.run(GONE, 5, 9, "second"), Long.MAX_VALUE, new ArrayList<>());
     }
 
     /** Reports a member's watermark of the departed node, and returns the members to compare with next. */
     private List<NodeId> report(NodeId member, long watermark, List<NodeId> connected) {
-        return following.onDigest(member, watermark == 0 ? Digest.EMPTY : Digest.of(GONE, watermark), connected);
+        return observerPruning.onDigest(member, watermark == 0 ? Digest.EMPTY : Digest.of(GONE, watermark), connected);
     }
 
     private List<NodeId> lackFor(long millis, List<NodeId> connected) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       has just delivered.
  * </ul>
  */
-final class SourceContest {
+final class SlowSourceDetector {
 
     /** A source is avoided if another one is this many times as fast. */
     private static final int MUCH_FASTER = 4;
@@ -42,7 +42,7 @@ final class SourceContest {
     /** Time for which a history that a fast peer has delivered is expected from fast peers. */
     private static final long FAST_PEERS_MILLIS = 5_000;
 
-    private static final int MAX_DELIVERIES = 256;
+    private static final int MAX_SAMPLES = 256;
 
     /** An exchange that takes no longer than this has waited behind no packets of a thin line. */
     private static final long IDLE_LINE_MILLIS = 3;
@@ -64,17 +64,17 @@ final class SourceContest {
     private @Nullable Trial trial;
 
     /** The last answer with bulk that has brought each of the most recent histories. */
-    private final Map<HistoryId, Delivery> deliveries = new RecentMap<>(MAX_DELIVERIES);
+    private final Map<HistoryId, SpeedSample> samples = new RecentMap<>(MAX_SAMPLES);
 
     /** The last answer with bulk of each connected peer, if it took noticeably long. */
-    private final Map<NodeId, Delivery> slowDeliveries = new SparseMap<>();
+    private final Map<NodeId, SpeedSample> slowSamples = new SparseMap<>();
 
     /**
      * An answer with bulk: its speed in bytes per millisecond, and the time until which that counts.
      *
      * @param isCongested whether the answer, or the stream after it, has taken {@link #CONGESTED_MILLIS} or longer
      */
-    private record Delivery(double speed, boolean isCongested, long untilMillis) {}
+    private record SpeedSample(double speed, boolean isCongested, long untilMillis) {}
 
     /** A comparison of the present source with another peer. */
     private record Trial(Standing source, double speedOfSource, PeerSync challenger, String topic, long startMillis) {}
@@ -119,7 +119,7 @@ final class SourceContest {
         }
     }
 
-    SourceContest(CoreContext context, Inflows inflows) {
+    SlowSourceDetector(CoreContext context, Inflows inflows) {
         this.context = context;
         this.inflows = inflows;
     }
@@ -141,19 +141,19 @@ final class SourceContest {
                         >= Inflow.NOTICEABLE_MILLIS;
         boolean isCongested = isSlow && sync.transferMillis() >= CONGESTED_MILLIS;
         if (isSlow) {
-            slowDeliveries.put(sync.peer(), new Delivery(speed, isCongested, now + SLOW_PEER_MILLIS));
+            slowSamples.put(sync.peer(), new SpeedSample(speed, isCongested, now + SLOW_PEER_MILLIS));
         } else {
-            slowDeliveries.remove(sync.peer());
+            slowSamples.remove(sync.peer());
         }
         for (Run run : delta.runs()) {
             HistoryId history = new HistoryId(topic, run.origin());
-            Delivery previous = deliveries.get(history);
+            SpeedSample previous = samples.get(history);
             boolean needsNoTrial = isSlow && previous != null && previous.speed > MUCH_FASTER * MUCH_FASTER * speed;
             if (needsNoTrial && !sync.peer().equals(run.origin().life())) {
                 inflows.begin(sync).standing.onTrialLost(now);
             }
             if (!isMuchSlower(sync.peer(), history)) {
-                deliveries.put(history, new Delivery(speed, isCongested, now + FAST_PEERS_MILLIS));
+                samples.put(history, new SpeedSample(speed, isCongested, now + FAST_PEERS_MILLIS));
             }
         }
     }
@@ -161,10 +161,10 @@ final class SourceContest {
     /** Records a piece of a stream. A slow answer whose stream goes on for long counts as congested. */
     void onPiece(PeerSync sync, Message.State piece) {
         inflows.onEntries(sync, piece.topic(), piece.delta(), WireSize.state(piece), /* isPush= */ false);
-        Delivery slow = slowDeliveries.get(sync.peer());
+        SpeedSample slow = slowSamples.get(sync.peer());
         long startMillis = context.nowMillis() - CONGESTED_MILLIS;
         if (slow != null && sync.streams().topicsStreamedSince(startMillis).anyMatch(piece.topic()::equals)) {
-            slowDeliveries.put(sync.peer(), new Delivery(slow.speed, /* isCongested= */ true, slow.untilMillis));
+            slowSamples.put(sync.peer(), new SpeedSample(slow.speed, /* isCongested= */ true, slow.untilMillis));
         }
     }
 
@@ -173,8 +173,8 @@ final class SourceContest {
      * that is congested: one member then goes on fetching from the origin, and the others from that member.
      */
     boolean isMuchSlower(NodeId peer, HistoryId history) {
-        Delivery slow = slowDeliveries.get(peer);
-        Delivery fast = slow == null ? null : deliveries.get(history);
+        SpeedSample slow = slowSamples.get(peer);
+        SpeedSample fast = slow == null ? null : samples.get(history);
         return slow != null
                 && fast != null
                 && context.nowMillis() < Math.min(slow.untilMillis, fast.untilMillis)
@@ -184,7 +184,7 @@ final class SourceContest {
 
     /** Returns the origins of a topic for which a peer {@link #isMuchSlower}. */
     Stream<NodeId> originsOfFasterPeers(String topic, NodeId peer) {
-        return deliveries.keySet().stream()
+        return samples.keySet().stream()
                 .filter(history -> history.topic().equals(topic) && isMuchSlower(peer, history))
                 .map(HistoryId::origin);
     }
@@ -247,11 +247,11 @@ final class SourceContest {
     // Cleaning up
 
     void forget(String topic) {
-        deliveries.keySet().removeIf(history -> history.topic().equals(topic));
+        samples.keySet().removeIf(history -> history.topic().equals(topic));
     }
 
     void onClosed(PeerSync sync) {
-        slowDeliveries.remove(sync.peer());
+        slowSamples.remove(sync.peer());
         trial = null;
     }
 }

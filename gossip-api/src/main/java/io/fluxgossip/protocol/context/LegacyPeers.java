@@ -20,7 +20,7 @@ import java.util.Set;
  *   <li>{@code c2d4ab5} pushes along a tree from 17 members on, and the others from 33.
  * </ul>
  */
-public final class Baselines {
+public final class LegacyPeers {
 
     private static final Capabilities NEWER = new Capabilities(Capabilities.RELAYS | Capabilities.COMPARES_KEYS);
     private static final Capabilities OLDER = new Capabilities(0);

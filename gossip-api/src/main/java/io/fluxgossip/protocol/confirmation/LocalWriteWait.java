@@ -3,7 +3,7 @@ package io.fluxgossip.protocol.confirmation;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.WaitStatus;
-import io.fluxgossip.protocol.membership.Roster;
+import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * has passed it, this node catches up with all that the writer holds. If the writer is gone, or that takes more than a
  * second, catching up with all members that have the topic open is accepted as well. A missed event has no successor.
  */
-public final class Arrival implements Wait.Machine {
+public final class LocalWriteWait implements Wait.Machine {
 
     /** Time after which other members are asked instead of the writer. The pause between their requests doubles. */
     private static final long WRITER_PATIENCE_MILLIS = 1_000;
@@ -29,7 +29,7 @@ public final class Arrival implements Wait.Machine {
     private final Wait wait;
     private final TopicWaits topic;
     private final Version version;
-    private final Roster roster;
+    private final QuorumMembers quorumMembers;
     private final WriteTransfer transfer;
     private final BiFunction<Quorum, @Nullable Set<NodeId>, StateQuorum> inquiryOf;
 
@@ -41,14 +41,14 @@ public final class Arrival implements Wait.Machine {
     private long askHoldersMillis;
     private boolean isHeld;
 
-    Arrival(
+    LocalWriteWait(
             Wait wait,
             TopicWaits topic,
             Version version,
-            Roster roster,
+            QuorumMembers quorumMembers,
             WriteTransfer transfer,
             BiFunction<Quorum, @Nullable Set<NodeId>, StateQuorum> inquiryOf) {
-        this.roster = roster;
+        this.quorumMembers = quorumMembers;
         this.transfer = transfer;
         this.inquiryOf = inquiryOf;
 
@@ -103,7 +103,7 @@ public final class Arrival implements Wait.Machine {
         }
         if (inquiries.isEmpty()) {
             inquiries.add(inquiryOf.apply(Quorum.SELECTED, Set.of(version.origin())));
-            boolean isWriterUp = roster.present().contains(version.origin());
+            boolean isWriterUp = quorumMembers.present().contains(version.origin());
             askHoldersMillis = wait.now() + (isWriterUp ? WRITER_PATIENCE_MILLIS : 0);
         }
         if (inquiries.size() == 1 && wait.isDueElseWakeAt(askHoldersMillis)) {

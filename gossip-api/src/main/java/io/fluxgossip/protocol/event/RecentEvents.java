@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread at a time adds events, and any thread may read.
  */
-public final class Arrivals {
+public final class RecentEvents {
 
     private static final int CAPACITY = 1_024;
 

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One transfer of a {@link History} to a peer, in several messages, up to the watermark at its start. It covers every
- * key that was held then.
+ * key that was held then. The transfers that begin together are one <i>pass</i> over the topic.
  *
  * <p>A key that is written again moves beyond the end of the pass, and a busy key would do so in every pass. So the
- * pass keeps the superseded entry, and sends it in its place. For the peer that is the same as a message that was long
- * on its way: its history has no gap, and it can forward the entry. The next pass brings the newest value.
+ * transfer keeps the superseded entry, and sends it in its place. For the peer that is the same as a message that was
+ * long on its way: its history has no gap, and it can forward the entry. The next pass brings the newest value.
  *
- * <p>A pass keeps at most one entry per key, and none beyond the allowance that all passes share. The busiest keys are
- * superseded first, so they find room. The owner of a pass must close it.
+ * <p>A transfer keeps at most one entry per key, and none beyond the allowance that all transfers share. The busiest
+ * keys are superseded first, so they find room. The owner of a transfer must close it.
  */
-public final class Pass {
+public final class HistoryTransfer {
 
     /** Heap of a kept entry, without its key and value. */
     private static final int OVERHEAD_BYTES = 200;
@@ -35,7 +35,7 @@ public final class Pass {
     private record Superseded(Entry entry, long byTimestamp) {}
 
     /** Begins a pass over {@code (after, upTo]}. */
-    public Pass(History history, long after, long upTo, ByteAllowance allowance) {
+    public HistoryTransfer(History history, long after, long upTo, ByteAllowance allowance) {
         this.history = history;
         this.allowance = allowance;
         this.position = after;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Selects the <i>helpers</i> of {@link ProbeDetector}: the members that are asked to probe another one. */
-final class Helpers {
+/** Selects the <i>indirect probers</i> of {@link ProbeDetector}: the members that are asked to probe another one. */
+final class IndirectProbers {
 
     /**
-     * Largest number of additional helpers for a member whose address refuses connections. Many nodes probe when a
+     * Largest number of additional probers for a member whose address refuses connections. Many nodes probe when a
      * process ends, so without a limit the messages would grow with the square of the cluster size.
      */
     private static final int MAX_ADDITIONAL = 32;
@@ -30,7 +30,8 @@ final class Helpers {
     private final PeerSelection selection;
     private final MemberMessenger messenger;
 
-    Helpers(CoreContext context, Peers peers, KnownNodes nodes, PeerSelection selection, MemberMessenger messenger) {
+    IndirectProbers(
+            CoreContext context, Peers peers, KnownNodes nodes, PeerSelection selection, MemberMessenger messenger) {
         this.context = context;
         this.peers = peers;
         this.nodes = nodes;
@@ -40,7 +41,7 @@ final class Helpers {
     }
 
     /**
-     * Selects up to {@link Detection#indirect} helpers: the connected member that last reached the target, a neighbour
+     * Selects up to {@link Detection#indirect} probers: the connected member that last reached the target, a neighbour
      * of the target, random connected members, then any. Connected members can answer at once, and a node with network
      * problems may be unable to dial the others. Only its neighbours reach a target that accepts no connections.
      *
@@ -91,7 +92,7 @@ final class Helpers {
 
     /**
      * Selects neighbours of a target for the last attempt to reach it, connected ones first. One is enough, and none if
-     * a neighbour suspects it already. But if few nodes suspect it, or it has needed a helper before, it may only dial
+     * a neighbour suspects it already. But if few nodes suspect it, or it has needed a prober before, it may only dial
      * out. Some neighbours then cannot reach it: those that only dial out too, and those that are new.
      *
      * @param isConfirmed whether enough other nodes suspect the target
@@ -103,8 +104,8 @@ final class Helpers {
         }
         List<NodeId> neighbours = neighboursOf(target);
         boolean isAccusedByNeighbour = neighbours.removeAll(row.accusers());
-        boolean hasNeededHelper = row.reachedBy() != null && !target.equals(row.reachedBy());
-        boolean isDoubtful = hasNeededHelper || !isConfirmed;
+        boolean hasNeededProber = row.reachedBy() != null && !target.equals(row.reachedBy());
+        boolean isDoubtful = hasNeededProber || !isConfirmed;
         int count = Math.min(neighbours.size(), isDoubtful ? LAST_NEIGHBOURS : isAccusedByNeighbour ? 0 : 1);
         List<NodeId> connected = connectedExcept(target);
         connected.retainAll(neighbours);
@@ -116,7 +117,7 @@ final class Helpers {
         return selected;
     }
 
-    /** Returns a connected member other than the target that is not suspected, or else one of the given helpers. */
+    /** Returns a connected member other than the target that is not suspected, or else one of the given probers. */
     Optional<NodeId> selectWitness(NodeId target, Set<NodeId> selected) {
         List<NodeId> connected = connectedExcept(target);
         connected.removeIf(table::isSuspected);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * The members as confirmations and zones count them: without observers, and with what this node knows of its own join.
  */
-public final class Roster {
+public final class QuorumMembers {
 
     private final MemberTable table;
     private final LocalMember local;
@@ -19,7 +19,7 @@ public final class Roster {
     private boolean isFirst = true;
     private boolean hasKnownAll = true;
 
-    Roster(MemberTable table, LocalMember local, Peers peers, PeerSelection selection) {
+    QuorumMembers(MemberTable table, LocalMember local, Peers peers, PeerSelection selection) {
         this.selection = selection;
         this.table = table;
         this.local = local;

@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.context;
 
 /** The direction in which the whole state of a topic is compared with that of a member. */
-public enum Inquiry {
+public enum InquiryDirection {
     /** Whether the member holds all that this node holds now, or newer writes. */
     MEMBER_HOLDS_OURS,
     /** Whether this node holds all that the member holds now, or newer writes. */

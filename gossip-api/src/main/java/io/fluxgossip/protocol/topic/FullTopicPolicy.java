@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Acts when a topic is full: drops the values of absent owners for writes that need their room, and lets peers send
  * refused entries again. {@link Capacity} decides what fits.
  */
-public final class Room {
+public final class FullTopicPolicy {
 
     /** Time between two checks whether there is room for refused entries. */
     private static final long ROOM_CHECK_MILLIS = 30_000;
@@ -42,7 +42,7 @@ public final class Room {
     private long lastRoomCheckMillis;
 
     /** @param commit see {@link OpenTopic#commit} */
-    Room(
+    FullTopicPolicy(
             CoreContext context,
             String topic,
             Replica replica,

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * Runs tasks at the end of an input or at a time. All share one timer, so they can be cancelled.
  */
-public final class Agenda {
+public final class TaskScheduler {
 
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -27,12 +27,12 @@ public final class Agenda {
     private long timerMillis = NEVER;
 
     /**
-     * Creates an empty agenda.
+     * Creates a scheduler without tasks.
      *
      * @param timerKind the timer that the core passes to {@link #onTimer}
      * @param step the step in which the core calls {@link #run}
      */
-    public Agenda(CoreContext context, Timer.Kind timerKind, FollowUp step) {
+    public TaskScheduler(CoreContext context, Timer.Kind timerKind, FollowUp step) {
         this.context = context;
         this.timerKind = timerKind;
         this.step = step;

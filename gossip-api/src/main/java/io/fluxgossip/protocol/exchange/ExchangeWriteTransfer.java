@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Transfers the writes that a receipt has shown to be missing, on this node or on a peer. */
-public final class LackingWrites implements WriteTransfer {
+public final class ExchangeWriteTransfer implements WriteTransfer {
 
     private final CoreContext context;
     private final Peers peers;
@@ -33,7 +33,8 @@ public final class LackingWrites implements WriteTransfer {
     private final DivergenceRepairs repairs;
     private final Outbox outbox;
 
-    public LackingWrites(CoreContext context, Peers peers, PeerSyncs syncs, DivergenceRepairs repairs, Outbox outbox) {
+    public ExchangeWriteTransfer(
+            CoreContext context, Peers peers, PeerSyncs syncs, DivergenceRepairs repairs, Outbox outbox) {
         this.context = context;
         this.peers = peers;
         this.syncs = syncs;
@@ -59,7 +60,7 @@ public final class LackingWrites implements WriteTransfer {
             }
             boolean needsVersion = isCovered
                     || (topic.isOriginAbsent(version.origin())
-                            && syncs.sources().arrivalOf(topic, version.origin()) == Sources.Arrival.NONE);
+                            && syncs.sources().transferStateOf(topic, version.origin()) == Sources.TransferState.NONE);
             if (needsVersion && !topic.replica().heldWrites().hasRefused(write)) {
                 byVersion.add(version);
             }

@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 /**
  * Remembers to which nodes this one has said that it does not have a topic open, so that it can take that back when it
  * opens the topic. Each node has a Bloom filter of one word, so closed topics leave nothing else behind. A false match
- * costs a question. Those words fill up after some hundred topics, so a larger filter has the topics of all denials.
+ * costs a question. Those words fill up after some hundred topics, so a larger filter has the topics of all replies.
  */
-public final class Denials {
+public final class NotOpenReplies {
 
     /** Size of the filter of all topics. After 10,000 topics, about one in twenty other names matches. */
     private static final int TOPIC_BITS = 1 << 16;
@@ -27,11 +27,11 @@ public final class Denials {
     private final Predicate<NodeId> isKnown;
 
     /** @param isKnown tests whether a node is a member, or has failed and is not forgotten yet */
-    public Denials(Predicate<NodeId> isKnown) {
+    public NotOpenReplies(Predicate<NodeId> isKnown) {
         this.isKnown = isKnown;
     }
 
-    /** Records a denial. One to an unknown node needs no record, since both nodes compare all topics when they meet. */
+    /** Records a reply. One to an unknown node needs no record, since both nodes compare all topics when they meet. */
     public void add(NodeId node, String topic) {
         if (isKnown.test(node)) {
             filters.merge(node, bitOf(topic), (earlier, bit) -> earlier | bit);
