@@ -32,7 +32,7 @@ public final class MergingSpec<T> extends TopicSettings<MergingSpec<T>> {
         this.merging = merging;
     }
 
-    /** The codec of the values contains the kind of topic: see {@code MergedTopics}. */
+    /** The codec of the values contains the kind of topic: see {@code MergingTopicFactory}. */
     static <T> MergingSpec<T> of(TopicSpec<?, ?> topic, MergeKind merge) {
         return new MergingSpec<>(topic, new MergeSettings(merge, false, 0));
     }

@@ -15,10 +15,10 @@ import io.fluxgossip.node.health.ClockWatch;
 import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.health.LimitWatch;
 import io.fluxgossip.node.health.OwnCertificate;
+import io.fluxgossip.node.join.ForeignClusterGuard;
 import io.fluxgossip.node.join.Handovers;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.join.SeedSearch;
-import io.fluxgossip.node.join.Strangers;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
@@ -77,7 +77,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
     private final Handovers handovers;
     private final SeedSearch seedSearch;
     private final Joining joining;
-    private final Strangers strangers;
+    private final ForeignClusterGuard foreignClusters;
 
     private final DurableTopics durableTopics;
     private final LocalTopics topics;
@@ -105,7 +105,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
                 new LogBudget(loop.delivery(), release -> loop.schedule(release, LogBudget.RELEASE_MILLIS));
         this.members = new Members(core.self(), settings.timers(), logBudget);
         this.seedSearch = new SeedSearch(loop, members, backoffRandom);
-        this.strangers = new Strangers(core.self(), members, seedSearch, settings.hasSeeds());
+        this.foreignClusters = new ForeignClusterGuard(core.self(), members, seedSearch, settings.hasSeeds());
         this.joining = new Joining(loop, core, members, seedSearch, settings);
         this.healthMonitor = new HealthMonitor(members, joining, settings.heapBudget(), loop);
         this.backlogWatch = new BacklogWatch(core, healthMonitor);
@@ -216,7 +216,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
                 Hello.PROTOCOL,
                 current == null ? initialMemberState(own) : current,
                 settings.maxMessageBytes(),
-                connections.dialer().map(strangers::search).orElse(Bytes.EMPTY));
+                connections.dialer().map(foreignClusters::search).orElse(Bytes.EMPTY));
     }
 
     @Override
@@ -249,7 +249,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
         }
         return connections
                 .dialer()
-                .map(dialer -> strangers.refusalOf(peer, dialer.ownAddress()))
+                .map(dialer -> foreignClusters.refusalOf(peer, dialer.ownAddress()))
                 .orElse(Optional.of("this node is still starting"));
     }
 
@@ -323,7 +323,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
         return topics;
     }
 
-    /** See {@link SharedTopics#checkConsistency}. If another thread runs the loop, the replicas are checked later. */
+    /** See {@link NodeInternals#checkConsistency}. If another thread runs the loop, the replicas are checked later. */
     void checkConsistency() {
         loop.submit(() -> core.topics().forEach(topic -> core.replica(topic).checkConsistency()));
         loop.rethrowFailedAssertion();

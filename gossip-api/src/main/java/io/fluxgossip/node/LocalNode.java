@@ -21,10 +21,10 @@ import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.node.event.EventLog;
-import io.fluxgossip.node.event.LocalEvents;
+import io.fluxgossip.node.event.LocalEventTopic;
 import io.fluxgossip.node.journal.OpenedJournal;
 import io.fluxgossip.node.loop.OneTimeSignal;
-import io.fluxgossip.node.merging.MergedTopics;
+import io.fluxgossip.node.merging.MergingTopicFactory;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.shard.Candidates;
 import io.fluxgossip.node.shard.LocalShards;
@@ -54,7 +54,7 @@ import reactor.util.Loggers;
  * pass, and waits for the end. {@link #leave()} also does a <i>handover</i>, which waits until other members hold this
  * node's entries, and announces the leave to the peers.
  */
-final class LocalNode implements GossipNode, SharedTopics {
+final class LocalNode implements GossipNode, NodeInternals {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -123,7 +123,7 @@ final class LocalNode implements GossipNode, SharedTopics {
     @Override
     public <T> T topic(MergingSpec<T> spec) {
         TopicSpec<?, ?> topic = Access.parts(spec, TopicSpec.class);
-        return MergedTopics.wrap(spec, (CellTopic<?, ?>) engine.topics().open(topic));
+        return MergingTopicFactory.wrap(spec, (CellTopic<?, ?>) engine.topics().open(topic));
     }
 
     @Override
@@ -136,7 +136,7 @@ final class LocalNode implements GossipNode, SharedTopics {
                 topic.config().mode());
         EventLogTopic<byte[], T> open =
                 (EventLogTopic<byte[], T>) engine.topics().open(topic);
-        return new LocalEvents<>(
+        return new LocalEventTopic<>(
                 open,
                 open.codec(),
                 open.events(),

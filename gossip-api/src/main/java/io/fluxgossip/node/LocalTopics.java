@@ -175,7 +175,7 @@ public final class LocalTopics {
         return lease == null ? 0 : lease.ttlMillis();
     }
 
-    /** See {@link SharedTopics#openReplaceably}. */
+    /** See {@link NodeInternals#openReplaceably}. */
     void openReplaceably(TopicSpec<?, ?> spec) {
         if (!topics.containsKey(spec.name())) {
             open(spec);
@@ -226,7 +226,8 @@ public final class LocalTopics {
             Mono<Void> opening = content.whenLoaded()
                     .then(Mono.<Void>fromRunnable(() -> loop.submit(() -> openInCore(topic))))
                     .cache();
-            topic.inlet().delayCallsUntil(opening.or(durableTopics.whenStuck(content)), () -> !content.isLoaded());
+            topic.topicWriter()
+                    .delayCallsUntil(opening.or(durableTopics.whenStuck(content)), () -> !content.isLoaded());
         }
     }
 
@@ -382,7 +383,7 @@ public final class LocalTopics {
      */
     Mono<Void> submitWaitingWrites() {
         return Mono.<Void>fromRunnable(pipeline::stopWaitingForChecks)
-                .then(forEach(name -> true, topic -> topic.inlet().whenCallsSubmitted()));
+                .then(forEach(name -> true, topic -> topic.topicWriter().whenCallsSubmitted()));
     }
 
     /** See {@link GossipNode#fingerprints}. */
@@ -415,8 +416,8 @@ public final class LocalTopics {
         return topic != null && topic.spec().config().isPartial();
     }
 
-    /** See {@link SharedTopics#fetchOf}. */
-    Mono<SharedTopics.Fetch> fetchOf(Set<String> names) {
+    /** See {@link NodeInternals#fetchOf}. */
+    Mono<NodeInternals.Fetch> fetchOf(Set<String> names) {
         return loop.background().internalCall(() -> {
             List<LocalTopic<?, ?>> selected = names.stream()
                     .sorted()
@@ -426,7 +427,7 @@ public final class LocalTopics {
                     .filter(topic -> !topic.readyGate().isOpen())
                     .toList();
             boolean hasJoined = health.current().state() != Health.State.JOINING;
-            return new SharedTopics.Fetch(
+            return new NodeInternals.Fetch(
                     waiting.stream().map(LocalTopic::name).toList(),
                     selected.stream()
                             .mapToLong(topic -> topic.fetchedCount(hasJoined))
@@ -438,7 +439,7 @@ public final class LocalTopics {
     }
 
     private Optional<String> obstacleOf(LocalTopic<?, ?> topic) {
-        return Optional.ofNullable(topic.inlet().heldBackReason())
+        return Optional.ofNullable(topic.topicWriter().heldBackReason())
                 .or(() -> Optional.ofNullable(health.lackOfRoomIn(topic.name())));
     }
 

@@ -13,9 +13,9 @@ import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
-import io.fluxgossip.node.merging.MergedTopics;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.merging.MergingTopicFactory;
 import io.fluxgossip.node.pipeline.Pipeline;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.node.stream.LogBudget;
 import io.fluxgossip.node.topic.AgreementFeed;
@@ -104,9 +104,9 @@ final class TopicFactory {
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
         RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());
-        Inlet inlet = pipeline.createInlet(spec.name(), gate, refusals, mayBeHeldBack, journalBarrier);
+        TopicWriter topicWriter = pipeline.createWriter(spec.name(), gate, refusals, mayBeHeldBack, journalBarrier);
         WriteReceipts receipts =
-                new WriteReceipts(loop, core, waits, inlet, members, joining, connections, spec.name());
+                new WriteReceipts(loop, core, waits, topicWriter, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
         replica.setOtherKindListener(foreign::onRefused);
         LocalTopic.Parts<K, V> parts = new LocalTopic.Parts<>(
@@ -116,10 +116,10 @@ final class TopicFactory {
                 replica,
                 foreign,
                 refusals,
-                inlet,
+                topicWriter,
                 new LocalTopic.Lifecycle(content, gate, mayBeHeldBack, leave),
                 receipts,
-                new AgreementFeed(loop, core, inlet, spec.name(), joining, receipts.quorums()));
+                new AgreementFeed(loop, core, topicWriter, spec.name(), joining, receipts.stateConfirmations()));
         // An event topic has the meters too, although it records nothing in them.
         PropagationTimers timers =
                 PropagationTimers.create(loop, receipts, meter -> meters.registerTimer(meter, spec.name()));
@@ -131,11 +131,11 @@ final class TopicFactory {
                 waits,
                 members,
                 health,
-                receipts.quorums(),
+                receipts.stateConfirmations(),
                 spec.name(),
                 feed -> meters.register(spec.name(), feed));
         KeyedTopic.Services services = new KeyedTopic.Services(viewEngine, logBudget, timers, staleness);
-        MergedTopic merged = MergedTopics.createMergedState(spec, replica, loop, settings, members, foreign);
+        MergedTopic merged = MergingTopicFactory.createMergedState(spec, replica, loop, settings, members, foreign);
         return merged != null
                 ? new CellTopic<>(parts, services, merged)
                 : new ValueTopic<>(

@@ -14,7 +14,7 @@ import io.fluxgossip.access.ProgressLog;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.Network;
 import io.fluxgossip.testing.FaultyNetwork.Way;
@@ -432,12 +432,12 @@ public final class SimulatedCluster implements AutoCloseable {
      * @since 0.1.0
      */
     public void openTopicsOf(String name) {
-        sharedSpecs.addAll(((SharedTopics) node(name)).openSpecs());
+        sharedSpecs.addAll(((NodeInternals) node(name)).openSpecs());
         nodes().forEach(this::openSharedTopics);
     }
 
     private void openSharedTopics(GossipNode node) {
-        sharedSpecs.forEach(((SharedTopics) node)::openReplaceably);
+        sharedSpecs.forEach(((NodeInternals) node)::openReplaceably);
     }
 
     /** Stops the time of one node: its timers, messages and subscribers wait. */
@@ -562,7 +562,7 @@ public final class SimulatedCluster implements AutoCloseable {
                 .toList();
         List<NodeId> ids = awake.stream().map(GossipNode::id).toList();
         return awake.stream()
-                .anyMatch(node -> ((SharedTopics) node)
+                .anyMatch(node -> ((NodeInternals) node)
                         .hiddenOwners().stream()
                                 .filter(ids::contains)
                                 .anyMatch(owner ->
@@ -628,7 +628,7 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     private boolean areNodesConsistent() {
-        runs.values().forEach(run -> ((SharedTopics) run.node()).checkConsistency());
+        runs.values().forEach(run -> ((NodeInternals) run.node()).checkConsistency());
         return true;
     }
 

@@ -1,6 +1,6 @@
 package io.fluxgossip.spring;
 
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -12,12 +12,12 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  */
 final class BeanCreation implements BeanPostProcessor, SmartInitializingSingleton {
 
-    private final List<SharedTopics> nodes = new ArrayList<>();
+    private final List<NodeInternals> nodes = new ArrayList<>();
     private boolean hasEnded;
 
     @Override
     public synchronized Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof SharedTopics node && !hasEnded) {
+        if (bean instanceof NodeInternals node && !hasEnded) {
             node.setStarting(true);
             nodes.add(node);
         }

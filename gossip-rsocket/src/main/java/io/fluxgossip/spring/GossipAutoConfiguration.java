@@ -7,7 +7,7 @@ import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.model.StorageException;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.MemoryStorage;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -192,7 +192,7 @@ public final class GossipAutoConfiguration {
 
         private static void report(GossipNode node, String keyMistake) {
             LOG.warn(keyMistake);
-            ((SharedTopics) node).setRemark(MissingKeys.PROPERTY, keyMistake);
+            ((NodeInternals) node).setRemark(MissingKeys.PROPERTY, keyMistake);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class HeldBackAvailability extends ApplicationAvailabilityBean
     private final ApplicationEventPublisher events;
     private final Disposable.Composite subscriptions = Disposables.composite();
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
-    private volatile List<SharedTopics> nodes = List.of();
+    private volatile List<NodeInternals> nodes = List.of();
 
     /** Whether the last event that listeners have received is a refusal by this class. */
     private volatile boolean hasAnnouncedRefusal;
@@ -47,14 +47,14 @@ final class HeldBackAvailability extends ApplicationAvailabilityBean
     @Override
     public void afterSingletonsInstantiated() {
         List<GossipNode> own = CreatedBeans.of(GossipNode.class, beans).stream()
-                .filter(SharedTopics.class::isInstance)
+                .filter(NodeInternals.class::isInstance)
                 .toList();
-        nodes = own.stream().map(SharedTopics.class::cast).toList();
+        nodes = own.stream().map(NodeInternals.class::cast).toList();
         own.forEach(node -> subscriptions.add(node.health().subscribe(health -> announceIfChanged())));
     }
 
     private boolean isHeldBack() {
-        return nodes.stream().anyMatch(SharedTopics::isHeldBack);
+        return nodes.stream().anyMatch(NodeInternals::isHeldBack);
     }
 
     private boolean doesApplicationAccept() {

@@ -1,7 +1,7 @@
 package io.fluxgossip.spring;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import reactor.core.publisher.Mono;
@@ -19,19 +19,19 @@ final class Leaving implements DestructionAwareBeanPostProcessor {
         this.beans = beans;
     }
 
-    /** Only the nodes of this library are SharedTopics, and no mock is. */
+    /** Only the nodes of this library are NodeInternals, and no mock is. */
     @Override
     public boolean requiresDestruction(Object bean) {
-        return bean instanceof GossipNode && bean instanceof SharedTopics;
+        return bean instanceof GossipNode && bean instanceof NodeInternals;
     }
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
-        if (requiresDestruction(bean) && isClosedByContext(name) && !((SharedTopics) bean).isTimeStanding()) {
+        if (requiresDestruction(bean) && isClosedByContext(name) && !((NodeInternals) bean).isTimeStanding()) {
             Mono<Void> left = ((GossipNode) bean).leave();
             if (Schedulers.isInNonBlockingThread()) {
                 // This thread may be the one for the timers of the node, which enforce the limit otherwise.
-                left = left.timeout(SharedTopics.MAX_HANDOVER, Mono.empty(), Schedulers.boundedElastic());
+                left = left.timeout(NodeInternals.MAX_HANDOVER, Mono.empty(), Schedulers.boundedElastic());
             }
             // Unlike block(), this is allowed on any thread, as the closing of a context is.
             left.toFuture().join();

@@ -3,7 +3,7 @@ package io.fluxgossip.spring;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.settings.TopicBackedBean;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +74,8 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         for (GossipNode node : CreatedBeans.of(GossipNode.class, context.getBeanFactory())) {
-            if (node instanceof SharedTopics inside && !inside.isTimeStanding()) {
-                new OfNode(node, inside, topics).await(backed);
+            if (node instanceof NodeInternals internals && !internals.isTimeStanding()) {
+                new OfNode(node, internals, topics).await(backed);
             }
         }
         return !isClosing;
@@ -91,39 +91,40 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
     private final class OfNode {
 
         private final GossipNode node;
-        private final SharedTopics inside;
+        private final NodeInternals internals;
         private final Set<String> topics;
         private final CountDownLatch ready = new CountDownLatch(1);
 
         /** The last answer of the node; null before the first. */
-        private volatile SharedTopics.@Nullable Fetch fetch;
+        private volatile NodeInternals.@Nullable Fetch fetch;
 
         private long fetchedEntries;
         private boolean hasMetMember;
         private long progressNanos = System.nanoTime();
         private long loggedNanos = System.nanoTime();
 
-        OfNode(GossipNode node, SharedTopics inside, Set<String> topics) {
+        OfNode(GossipNode node, NodeInternals internals, Set<String> topics) {
             this.node = node;
-            this.inside = inside;
+            this.internals = internals;
             this.topics = topics;
         }
 
         void await(List<TopicBackedBean> backed) {
-            Disposable readiness = inside.whenReady(topics)
+            Disposable readiness = internals
+                    .whenReady(topics)
                     .then(Mono.defer(() -> whenUpToDate(backed)))
                     .onErrorComplete()
                     .subscribe(null, null, ready::countDown);
             try {
                 while (!ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosing) {
-                    if (isTestThatNeedsNoCluster() && inside.isWaitingForFailedSeeds()) {
+                    if (isTestThatNeedsNoCluster() && internals.isWaitingForFailedSeeds()) {
                         LOG.info(
                                 "{}: the test starts without its seeds; {}=true waits for them",
                                 node.id().name(),
                                 PROPERTY);
                         return;
                     }
-                    inside.fetchOf(topics).onErrorComplete().subscribe(answer -> fetch = answer);
+                    internals.fetchOf(topics).onErrorComplete().subscribe(answer -> fetch = answer);
                     Optional<String> reason = check();
                     if (reason.isPresent()) {
                         LOG.warn(
@@ -141,7 +142,8 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
         }
 
         private Mono<Void> whenUpToDate(List<TopicBackedBean> backed) {
-            List<String> open = inside.openSpecs().stream().map(TopicSpec::name).toList();
+            List<String> open =
+                    internals.openSpecs().stream().map(TopicSpec::name).toList();
             return Flux.fromIterable(backed)
                     .filter(bean -> open.contains(bean.topicName()))
                     .all(TopicBackedBean::isUpToDate)
@@ -152,8 +154,8 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
 
         /** Records and logs the progress, and returns why the wait ends; empty if it goes on. */
         private Optional<String> check() {
-            SharedTopics.Fetch current =
-                    Objects.requireNonNullElse(fetch, new SharedTopics.Fetch(List.copyOf(topics), 0, List.of()));
+            NodeInternals.Fetch current =
+                    Objects.requireNonNullElse(fetch, new NodeInternals.Fetch(List.copyOf(topics), 0, List.of()));
             if (!current.obstacles().isEmpty()) {
                 return Optional.of(String.join("; ", current.obstacles()));
             }
@@ -178,7 +180,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
             return Optional.empty();
         }
 
-        private String describeStandstill(SharedTopics.Fetch current, boolean hasMembers) {
+        private String describeStandstill(NodeInternals.Fetch current, boolean hasMembers) {
             List<String> reasons = node.currentHealth().reasons();
             return (hasMembers ? "nothing of " + current.waiting() + " has arrived" : "no other member has been found")
                     + " for " + patience.toSeconds() + " s"

@@ -276,11 +276,11 @@ final class TopicCheck {
     }
 
     private boolean isHeldBack() {
-        return topic.inlet().heldBackReason() != null;
+        return topic.topicWriter().heldBackReason() != null;
     }
 
     private void holdBack(@Nullable String reason) {
-        topic.inlet().onChecked(reason);
+        topic.topicWriter().onChecked(reason);
         node.setHeldBack(topic.name(), reason != null);
     }
 

@@ -80,7 +80,7 @@ public final class TopicChecks {
         }
         unready.add(topic.name());
         return check.admission()
-                .then(topic.inlet().whenParkedCallsApplied())
+                .then(topic.topicWriter().whenParkedCallsApplied())
                 .doOnSuccess(admitted -> onSettled(topic.name()));
     }
 
@@ -105,7 +105,7 @@ public final class TopicChecks {
         wasReady = true;
     }
 
-    /** See {@code SharedTopics.setStarting}. */
+    /** See {@code NodeInternals.setStarting}. */
     public void setApplicationStarting(boolean isStarting) {
         isApplicationStarting = isStarting;
     }

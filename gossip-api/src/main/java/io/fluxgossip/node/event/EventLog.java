@@ -17,7 +17,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.loop.WaitingCalls;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.AllWritten;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -40,7 +40,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Writes and distributes the events of one open {@link EventTopic}. {@link LocalEvents} is the API in front of it.
+ * Writes and distributes the events of one open {@link EventTopic}. {@link LocalEventTopic} is the API in front of it.
  *
  * <p>An event is stored as an entry of the topic's replica. Its key consists of the sender and a sequence number,
  * and it expires after the topic's {@code keep} time. Subscribers read the events from the replica, each at its
@@ -72,7 +72,7 @@ public final class EventLog {
     private static final int ASYNC_INTERVALS_TO_REACH_ALL = 5;
 
     private final Loop loop;
-    private final Inlet inlet;
+    private final TopicWriter topicWriter;
     private final RefusedWrites refusals;
     private final EntryCodec<?, ?> codec;
     private final Replica replica;
@@ -95,9 +95,14 @@ public final class EventLog {
     private boolean isRetryScheduled;
 
     public EventLog(
-            Loop loop, Inlet inlet, RefusedWrites refusals, EntryCodec<?, ?> codec, Replica replica, Limits limits) {
+            Loop loop,
+            TopicWriter topicWriter,
+            RefusedWrites refusals,
+            EntryCodec<?, ?> codec,
+            Replica replica,
+            Limits limits) {
         this.loop = loop;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.refusals = refusals;
         this.codec = codec;
         this.replica = replica;
@@ -205,12 +210,12 @@ public final class EventLog {
      */
     Mono<Version> write(Bytes value) {
         int permits = WaitingCalls.permitsFor(value.size());
-        return outcomeOf(inlet.call(() -> writeOrEnqueue(List.of(value), permits), permits));
+        return outcomeOf(topicWriter.call(() -> writeOrEnqueue(List.of(value), permits), permits));
     }
 
     /** Emits the version of the last event of a batch when that has been written. */
     private Mono<Version> outcomeOf(Mono<Batch> submitted) {
-        return inlet.observe("gossip.publish", submitted.flatMap(this::whenWritten));
+        return topicWriter.observe("gossip.publish", submitted.flatMap(this::whenWritten));
     }
 
     /** Writes events at once if no earlier ones wait, and queues those that are not written. */
@@ -233,10 +238,10 @@ public final class EventLog {
      * @param encoder creates the value of an event
      */
     <T> Mono<Void> writeAll(Publisher<? extends T> payloads, Function<T, Bytes> encoder) {
-        return inlet.callAll(
+        return topicWriter.callAll(
                 payloads,
                 encoder,
-                new Inlet.Batches<>(
+                new TopicWriter.Batches<>(
                         limits, Bytes::size, values -> writeOrEnqueue(values, 0), Batch::isWritten, this::outcomeOf));
     }
 
@@ -271,7 +276,7 @@ public final class EventLog {
             writes.add(new PendingWrite(openSenders.nextKey(i), batch.unwritten.get(i), lease, null));
         }
         isWriting = true;
-        AllWritten written = inlet.applyAll(writes);
+        AllWritten written = topicWriter.applyAll(writes);
         isWriting = false;
 
         WriteRefusedException refusal = written.refusal();

@@ -40,7 +40,7 @@ public final class JournalContent {
 
     private long bytes;
     private long writtenMillis;
-    private boolean hasHeartbeats;
+    private boolean hasIdleRecords;
     private volatile boolean isWhole = true;
 
     /** @param writer the origin under which this node is going to write to the topic */
@@ -61,7 +61,7 @@ public final class JournalContent {
         }
         bytes += entry.bytes();
         writtenMillis = Math.max(writtenMillis, record.writtenMillis());
-        hasHeartbeats |= Heartbeats.isAnnouncement(record.state());
+        hasIdleRecords |= IdleRecords.isAnnouncement(record.state());
         reader.read(record.state(), Math.min(nowMillis, record.writtenMillis()));
     }
 
@@ -141,9 +141,9 @@ public final class JournalContent {
         return writtenMillis;
     }
 
-    /** Returns whether the records have announced {@link Heartbeats}. */
-    boolean hasHeartbeats() {
-        return hasHeartbeats;
+    /** Returns whether the records have announced {@link IdleRecords}. */
+    boolean hasIdleRecords() {
+        return hasIdleRecords;
     }
 
     /** Returns false if reading has ended with a failure. */

@@ -74,7 +74,7 @@ public final class JournalWriter {
         /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
         boolean hasWholeBatch;
 
-        /** Whether the announcement of {@link Heartbeats} has been passed to the storage. */
+        /** Whether the announcement of {@link IdleRecords} has been passed to the storage. */
         boolean hasAnnouncement;
 
         Generation(long number) {
@@ -177,7 +177,7 @@ public final class JournalWriter {
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
         this.policy = new RewritePolicy(replica, allowance);
-        this.idleRecordMillis = Heartbeats.intervalMillis(config);
+        this.idleRecordMillis = IdleRecords.intervalMillis(config);
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
         this.gate = new JournalGate(loop);
@@ -193,7 +193,7 @@ public final class JournalWriter {
         assert loop.isWithin();
         changes = new Generation(restored.generation());
         changes.bytes = restored.bytes();
-        changes.hasAnnouncement = restored.hasHeartbeats();
+        changes.hasAnnouncement = restored.hasIdleRecords();
         copy = null;
         mayDelete = restored.isWhole();
         lastAppendMillis -= Math.max(0, loop.clockMillis() - restored.writtenMillis());
@@ -380,7 +380,7 @@ public final class JournalWriter {
             return stored;
         }
         generation.hasAnnouncement = true;
-        return journal.append(recordOf(generation, Heartbeats.announcement(topic)), /* forced= */ false)
+        return journal.append(recordOf(generation, IdleRecords.announcement(topic)), /* forced= */ false)
                 .zipWhen(announced -> stored, Integer::sum);
     }
 

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * Finds the restored topics from which this node was absent for longer than their {@code tombstoneTtl}. Belongs to the
  * loop. All times are those of the wall clock.
  *
- * <p>An old last record proves the absence only if the journal has {@link Heartbeats}. Otherwise the topic may just
+ * <p>An old last record proves the absence only if the journal has {@link IdleRecords}. Otherwise the topic may just
  * have had no writes. It is then a <i>suspect</i>, and counts as outdated when a member reports that this node departed
  * so long ago, or when the members show that it has missed something: a write that is older than {@code tombstoneTtl},
  * or a delete that they have purged.
@@ -68,9 +68,9 @@ public final class OutdatedTopics {
         }
         Suspect suspect = new Suspect(content.writtenMillis(), cutoffMillis, nowMillis);
         long maxPauseMillis = Math.max(
-                Heartbeats.intervalMillis(config),
+                IdleRecords.intervalMillis(config),
                 Objects.requireNonNull(config.fsync()).interval().toMillis());
-        if (content.hasHeartbeats() && cutoffMillis - content.writtenMillis() > maxPauseMillis) {
+        if (content.hasIdleRecords() && cutoffMillis - content.writtenMillis() > maxPauseMillis) {
             outdated.put(config.name(), suspect.age());
         } else {
             suspects.put(config.name(), suspect);

@@ -56,8 +56,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private final int window;
 
     private final Function<T, W> encoder;
-    private final Inlet.Batches<W, R> batches;
-    private final Inlet inlet;
+    private final TopicWriter.Batches<W, R> batches;
+    private final TopicWriter topicWriter;
     private final ParkedCalls.OfTopic parking;
     private final MonoSink<Void> sink;
 
@@ -98,8 +98,8 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
 
     BatchWriter(
             Function<T, W> encoder,
-            Inlet.Batches<W, R> batches,
-            Inlet inlet,
+            TopicWriter.Batches<W, R> batches,
+            TopicWriter topicWriter,
             ParkedCalls.OfTopic parking,
             MonoSink<Void> sink) {
         this.window = (int) Math.max(
@@ -107,7 +107,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
                 Math.min(MAX_BATCH_SIZE, MAX_REQUESTED_BYTES / batches.limits().maxEntryBytes()));
         this.encoder = encoder;
         this.batches = batches;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.parking = parking;
         this.sink = sink;
     }
@@ -247,13 +247,13 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private void submit(List<W> batch, boolean isAhead) {
         long number = ++submittedBatches;
         submittedSinceRequest += batch.size();
-        OneTimeSignal begun = hasCaughtUp() ? inlet.beginCatchUpIfDelayed() : null;
+        OneTimeSignal begun = hasCaughtUp() ? topicWriter.beginCatchUpIfDelayed() : null;
         if (begun != null) {
             catchingUp = begun;
         }
         Callable<R> write = () -> {
             if (begun != null) {
-                inlet.limitCatchUp(begun);
+                topicWriter.limitCatchUp(begun);
             }
             R result = batches.write().apply(batch);
             if (batches.isWhole().test(result)) {
@@ -261,15 +261,15 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
             }
             return result;
         };
-        Mono<R> inTurn = inlet.callBatch(write, !hasCaughtUp());
+        Mono<R> inTurn = topicWriter.callBatch(write, !hasCaughtUp());
         if (isAhead) {
             long bytes = batch.stream().mapToLong(batches.bytes()).sum();
             long heapBytes = bytes + batch.size() * ENTRY_OVERHEAD_BYTES + BATCH_OVERHEAD_BYTES;
             totalEntriesAhead += batch.size();
             totalBytesAhead += bytes;
             parking.addBytesAhead(heapBytes);
-            Mono<R> early = inlet.callBatch(
-                            () -> lastWritten == number - 1 ? write.call() : null, /* isCatchingUp= */ true)
+            Mono<R> early = topicWriter
+                    .callBatch(() -> lastWritten == number - 1 ? write.call() : null, /* isCatchingUp= */ true)
                     .share();
             ahead.add(new Ahead<>(early.onErrorComplete().subscribe(), early.switchIfEmpty(inTurn), heapBytes));
         } else {

@@ -49,10 +49,10 @@ final class CallOrder {
     /** The end of each update that has not been applied when its subscription returned. */
     private final Map<Caller, OneTimeSignal> queuedUpdates = new ConcurrentHashMap<>();
 
-    private final Map<Object, Line> lines = new ConcurrentHashMap<>();
+    private final Map<Object, CallQueue> queues = new ConcurrentHashMap<>();
 
     /** The waiting calls of one sequence, and the topics that they or their predecessors are for. */
-    private record Line(OrderedGate gate, Set<String> topics) {}
+    private record CallQueue(OrderedGate gate, Set<String> topics) {}
 
     CallOrder(Loop loop) {
         this.loop = loop;
@@ -61,24 +61,25 @@ final class CallOrder {
 
     /** Returns whether no call has to wait. */
     boolean isIdle() {
-        return lines.isEmpty() && queuedUpdates.isEmpty();
+        return queues.isEmpty() && queuedUpdates.isEmpty();
     }
 
     /** Returns whether a call has to wait behind other calls that wait here. */
     boolean delays(Caller caller) {
-        Line line = lines.get(caller.sequence);
-        return line != null && line.gate.delays(caller.sequence);
+        CallQueue queue = queues.get(caller.sequence);
+        return queue != null && queue.gate.delays(caller.sequence);
     }
 
     /** Returns a call that waits for its turn. The caller subscribes to it at once. */
     <T> Mono<T> inTurn(Caller caller, WaitingCalls.Account account, int permits, Mono<T> call) {
         Mono<T> whenFirst = Mono.defer(() -> afterQueuedUpdate(caller, call));
-        Line line = lines.get(caller.sequence);
-        if (line == null || !line.gate.delays(caller.sequence)) {
+        CallQueue queue = queues.get(caller.sequence);
+        if (queue == null || !queue.gate.delays(caller.sequence)) {
             return whenFirst;
         }
-        line.topics.add(caller.topic);
-        return line.gate.inTurn(caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
+        queue.topics.add(caller.topic);
+        return queue.gate.inTurn(
+                caller.sequence, whenFirst, turn -> account.withPermits(turn, permits, loop::mayBlock));
     }
 
     /** If the caller has queued an update of the key, this closes its gate until the call has been submitted. */
@@ -97,21 +98,21 @@ final class CallOrder {
 
     /** The gate is closed within the atomic step, since an idle one may be removed at any time. */
     private OrderedGate closeGate(Caller caller) {
-        return lines.compute(caller.sequence, (sequence, existing) -> {
-                    Line line = existing != null
+        return queues.compute(caller.sequence, (sequence, existing) -> {
+                    CallQueue queue = existing != null
                             ? existing
-                            : new Line(
+                            : new CallQueue(
                                     new OrderedGate(resultThreads, () -> removeIfIdle(sequence)),
                                     ConcurrentHashMap.newKeySet());
-                    line.topics.add(caller.topic);
-                    line.gate.close();
-                    return line;
+                    queue.topics.add(caller.topic);
+                    queue.gate.close();
+                    return queue;
                 })
                 .gate;
     }
 
     private void removeIfIdle(Object sequence) {
-        lines.computeIfPresent(sequence, (same, line) -> line.gate.isIdle() ? null : line);
+        queues.computeIfPresent(sequence, (same, queue) -> queue.gate.isIdle() ? null : queue);
     }
 
     /**
@@ -139,18 +140,18 @@ final class CallOrder {
             return code.get();
         } finally {
             RUN_APART.set(outer);
-            Line line = lines.get(run);
-            if (line != null) {
-                line.gate.whenPassed().subscribe(null, null, closeGate(caller)::open);
+            CallQueue queue = queues.get(run);
+            if (queue != null) {
+                queue.gate.whenPassed().subscribe(null, null, closeGate(caller)::open);
             }
         }
     }
 
     /** Completes when the calls to a topic that wait here have been passed on, and their updates have ended. */
     Mono<Void> whenPassed(String topic) {
-        Mono<Void> gates = Mono.defer(() -> Mono.when(lines.values().stream()
-                .filter(line -> line.topics.contains(topic))
-                .map(line -> line.gate.whenPassed())
+        Mono<Void> gates = Mono.defer(() -> Mono.when(queues.values().stream()
+                .filter(queue -> queue.topics.contains(topic))
+                .map(queue -> queue.gate.whenPassed())
                 .toList()));
         Mono<Void> updates = Mono.defer(() -> Mono.when(queuedUpdates.entrySet().stream()
                 .filter(update -> update.getKey().topic.equals(topic))

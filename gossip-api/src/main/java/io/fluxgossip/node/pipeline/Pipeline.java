@@ -41,7 +41,7 @@ import reactor.core.publisher.Mono;
  *                                          └─ change streams      subscribers of this node
  * </pre>
  *
- * <p>Writes enter through the {@link Inlet} of their topic, and frames through the {@link PeerInbound} of their
+ * <p>Writes enter through the {@link TopicWriter} of their topic, and frames through the {@link PeerInbound} of their
  * connection. A request-stream transfers state in <i>pieces</i>: messages of limited size; see {@link Downloads}.
  *
  * <p>Invariant: the core sees one input at a time, and the effects of an input are performed before the next one.
@@ -102,20 +102,20 @@ public final class Pipeline implements Effect.Handler {
     // In: writes of the application
 
     /**
-     * Creates the inlet of a topic that is about to be opened.
+     * Creates the writer of a topic that is about to be opened.
      *
      * @param mayBeHeldBack whether writes wait for the first check of the topic
      * @param journalBarrier supplies a signal that delays the result of a write until the journal has stored it, or
      *     keeps up with the writes, depending on the topic's fsync setting; null if the topic is not durable
      */
-    public Inlet createInlet(
+    public TopicWriter createWriter(
             String topic,
             ReadyGate readiness,
             RefusedWrites refusals,
             boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         ParkedCalls.OfTopic parking = parkedCalls.new OfTopic(mayBeHeldBack);
-        return new Inlet(loop, core, telemetry, callOrder, parking, topic, readiness, refusals, journalBarrier);
+        return new TopicWriter(loop, core, telemetry, callOrder, parking, topic, readiness, refusals, journalBarrier);
     }
 
     /** Lets the writes of a strict node go on without the checks of their topics, because the node is ending. */

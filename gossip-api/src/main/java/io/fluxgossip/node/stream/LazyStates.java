@@ -43,12 +43,12 @@ public final class LazyStates<K, V> {
         this.isLazy = !codec.parts().failsOnUnreadable();
     }
 
-    public Map<K, V> decode(Moment moment) {
+    public Map<K, V> decode(EncodedSnapshot snapshot) {
         finishFirst();
         if (!isLazy) {
-            return decodeAll(moment);
+            return decodeAll(snapshot);
         }
-        first = new LazyMap(moment);
+        first = new LazyMap(snapshot);
         return first;
     }
 
@@ -60,13 +60,13 @@ public final class LazyStates<K, V> {
         }
     }
 
-    private synchronized Rows<K, V> decodeAll(Moment moment) {
+    private synchronized Rows<K, V> decodeAll(EncodedSnapshot snapshot) {
         isLazy = false;
         if (failure != null) {
             throw failure;
         }
         try {
-            return decoder.decode(moment);
+            return decoder.decode(snapshot);
         } catch (CodecException fatal) {
             failure = fatal;
             throw fatal;
@@ -78,23 +78,23 @@ public final class LazyStates<K, V> {
         return known != null ? known : codec.decodeValueIfReadable(entry);
     }
 
-    private @Nullable V lookUp(Moment moment, Bytes key) {
-        Entry entry = moment.get(key);
+    private @Nullable V lookUp(EncodedSnapshot snapshot, Bytes key) {
+        Entry entry = snapshot.get(key);
         return entry == null ? null : lookedUp.computeIfAbsent(entry, codec::decodeValueIfReadable);
     }
 
     private final class LazyMap extends AbstractMap<K, V> implements Serializable {
-        private final transient Moment moment;
+        private final transient EncodedSnapshot snapshot;
         private transient volatile @Nullable Rows<K, V> rows;
 
-        LazyMap(Moment moment) {
-            this.moment = moment;
+        LazyMap(EncodedSnapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         private Rows<K, V> rows() {
             Rows<K, V> decoded = rows;
             if (decoded == null) {
-                decoded = decodeAll(moment);
+                decoded = decodeAll(snapshot);
                 rows = decoded;
             }
             return decoded;
@@ -107,9 +107,9 @@ public final class LazyStates<K, V> {
             if (encoded == null) {
                 return rows().get(key);
             }
-            return moment.get(encoded) == null && !codec.parts().keys().equals(Codec.utf8())
+            return snapshot.get(encoded) == null && !codec.parts().keys().equals(Codec.utf8())
                     ? rows().get(key)
-                    : lookUp(moment, encoded);
+                    : lookUp(snapshot, encoded);
         }
 
         @Override

@@ -23,7 +23,7 @@ public final class StateDecoder<K, V> {
 
     private final EntryCodec<K, V> codec;
     private final ValueDecoder<V> valueDecoder;
-    private @Nullable Moment previous;
+    private @Nullable EncodedSnapshot previous;
     private Rows<K, V> rows = Rows.empty();
 
     /**
@@ -54,9 +54,9 @@ public final class StateDecoder<K, V> {
         this.valueDecoder = values;
     }
 
-    public Rows<K, V> decode(Moment moment) {
-        moment.forEachChangeSince(previous, this::update);
-        previous = moment;
+    public Rows<K, V> decode(EncodedSnapshot snapshot) {
+        snapshot.forEachChangeSince(previous, this::update);
+        previous = snapshot;
         return rows;
     }
 

@@ -5,7 +5,7 @@ import io.fluxgossip.Agreement;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.GossipCore;
@@ -39,10 +39,10 @@ public final class AgreementFeed {
 
     private final Loop loop;
     private final GossipCore core;
-    private final Inlet inlet;
+    private final TopicWriter topicWriter;
     private final String topic;
     private final Joining joining;
-    private final Quorums quorums;
+    private final StateConfirmations stateConfirmations;
     private final Subscribers subscribers;
 
     /** Number of subscribers of the application. It excludes {@link #confirmations}, which also reads the reports. */
@@ -66,13 +66,19 @@ public final class AgreementFeed {
      */
     private record Report(Effect.Agreed counts, long atMillis) {}
 
-    public AgreementFeed(Loop loop, GossipCore core, Inlet inlet, String topic, Joining joining, Quorums quorums) {
+    public AgreementFeed(
+            Loop loop,
+            GossipCore core,
+            TopicWriter topicWriter,
+            String topic,
+            Joining joining,
+            StateConfirmations stateConfirmations) {
         this.loop = loop;
         this.core = core;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.topic = topic;
         this.joining = joining;
-        this.quorums = quorums;
+        this.stateConfirmations = stateConfirmations;
         this.subscribers = new Subscribers(loop.delivery());
         this.lag = new ConfirmationLag(loop::now);
     }
@@ -97,7 +103,7 @@ public final class AgreementFeed {
 
     /** Starts counting and confirming when the first subscriber arrives, and stops both when the last leaves. */
     private void updateWatching() {
-        inlet.submitInput(now -> {
+        topicWriter.submitInput(now -> {
             latestReport = null; // New subscribers must not begin with an outdated report.
             confirmations.dispose();
             boolean hasSubscribers = subscriberCount.get() > 0;
@@ -134,9 +140,10 @@ public final class AgreementFeed {
     private Mono<Void> confirmCurrentState() {
         lag.onConfirmationRequested();
         return Mono.when(
-                quorums.awaitQuorum(InquiryDirection.MEMBER_HOLDS_OURS, Ack.all(), null)
+                stateConfirmations
+                        .awaitQuorum(InquiryDirection.MEMBER_HOLDS_OURS, Ack.all(), null)
                         .doOnSuccess(held -> lag.onConfirmed()),
-                quorums.pauseBetweenInquiries());
+                stateConfirmations.pauseBetweenInquiries());
     }
 
     /** Records a change of the topic, which the members have yet to confirm. */
@@ -161,7 +168,7 @@ public final class AgreementFeed {
         assert loop.isWithin();
         isRefreshScheduled = false;
         Report report = latestReport;
-        if (report == null || inlet.isClosed()) {
+        if (report == null || topicWriter.isClosed()) {
             return;
         }
         if (!toAgreement(report.counts()).isComplete()) {

@@ -18,7 +18,7 @@ public final class CellTopic<K, V> extends KeyedTopic<K, V> {
 
     public CellTopic(Parts<K, V> parts, Services services, MergedTopic merged) {
         super(parts, services, merged.store());
-        this.cells = new MergedCells<>(loop, core, inlet, codec, merged, this::mode, this::publish);
+        this.cells = new MergedCells<>(loop, core, topicWriter, codec, merged, this::mode, this::publish);
     }
 
     public MergedCells<K, V> cells() {

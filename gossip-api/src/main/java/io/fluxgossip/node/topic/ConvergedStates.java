@@ -9,8 +9,8 @@ import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.stream.ConflatedSubscription;
-import io.fluxgossip.node.stream.Moment;
-import io.fluxgossip.node.stream.Moments;
+import io.fluxgossip.node.stream.EncodedSnapshot;
+import io.fluxgossip.node.stream.SnapshotFeed;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.store.Store;
@@ -32,7 +32,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Implements {@link ReadableTopic#converged(Ack)} for one topic: emits only those states that the members required by
- * an {@link Ack} have confirmed to hold. A state is a {@link Moment}, an immutable snapshot of this node's entries.
+ * an {@link Ack} have confirmed to hold. A state is an {@link EncodedSnapshot} of this node's entries.
  *
  * <p>Subscribers with an equal {@code Ack} share a {@link Feed}, which repeats three steps: it takes the newest state
  * as a candidate, waits until the members hold it, and publishes it. States that arise meanwhile are skipped.
@@ -48,9 +48,9 @@ import reactor.core.publisher.Mono;
 final class ConvergedStates {
 
     private final Loop loop;
-    private final Moments moments;
+    private final SnapshotFeed snapshots;
     private final Store store;
-    private final Quorums quorums;
+    private final StateConfirmations stateConfirmations;
     private final Supplier<Mode> mode;
 
     /** The feeds that have subscribers. */
@@ -62,21 +62,26 @@ final class ConvergedStates {
     /** The error for subscribers that have no state yet; null until the topic or the node is closed. */
     private volatile @Nullable Throwable closedError;
 
-    ConvergedStates(Loop loop, Moments moments, Store store, Quorums quorums, Supplier<Mode> mode) {
+    ConvergedStates(
+            Loop loop,
+            SnapshotFeed snapshots,
+            Store store,
+            StateConfirmations stateConfirmations,
+            Supplier<Mode> mode) {
         this.loop = loop;
-        this.moments = moments;
+        this.snapshots = snapshots;
         this.store = store;
-        this.quorums = quorums;
+        this.stateConfirmations = stateConfirmations;
         this.mode = mode;
     }
 
     /** Emits confirmed states with increasing numbers. Consecutive states may have equal entries. */
-    Flux<Moment> flux(Ack ack) {
+    Flux<EncodedSnapshot> flux(Ack ack) {
         return flux(ack, () -> {});
     }
 
     /** @param onContinued runs whenever the subscriber has received an element and has demand for another one */
-    Flux<Moment> flux(Ack ack, Runnable onContinued) {
+    Flux<EncodedSnapshot> flux(Ack ack, Runnable onContinued) {
         return Flux.using(() -> acquireFeed(ack), feed -> feed.flux(onContinued), this::releaseFeed);
     }
 
@@ -130,10 +135,10 @@ final class ConvergedStates {
      * meanwhile, by dating them again after a clock fault or by purging a later delete, the confirmation proves nothing
      * about those writes. The newest state is then confirmed instead.
      */
-    private Mono<Moment> confirm(Moment candidate, Mono<Void> inquiry) {
-        Mono<Moment> newestState = Mono.defer(() -> moments.currentNumber() == candidate.number()
+    private Mono<EncodedSnapshot> confirm(EncodedSnapshot candidate, Mono<Void> inquiry) {
+        Mono<EncodedSnapshot> newestState = Mono.defer(() -> snapshots.currentNumber() == candidate.number()
                 ? Mono.just(candidate)
-                : moments.flux().next());
+                : snapshots.flux().next());
         return inquiry.then(newestState)
                 .flatMap(newest -> newest.mayHaveWithdrawnWritesOf(candidate)
                         ? confirm(newest, inquiry)
@@ -144,7 +149,7 @@ final class ConvergedStates {
      * Removes the values from a candidate that have expired or lost their owner while the members were asked. A value
      * that a newer write has deleted stays, since that delete is not confirmed yet.
      */
-    private Moment withoutExpired(Moment candidate, Moment newest) {
+    private EncodedSnapshot withoutExpired(EncodedSnapshot candidate, EncodedSnapshot newest) {
         List<Bytes> expiredKeys = new ArrayList<>();
         newest.forEachChangeSince(candidate, (key, entry, newer) -> {
             if (entry != null && entry.expires() && newer == null) {
@@ -163,7 +168,7 @@ final class ConvergedStates {
      *
      * @param consumed completes when a subscriber has received this state or a newer one, and is ready for the next
      */
-    private record Published(Moment state, OneTimeSignal consumed) {}
+    private record Published(EncodedSnapshot state, OneTimeSignal consumed) {}
 
     /** Has one state after the other confirmed, for all subscribers with an equal {@link Ack}. */
     private final class Feed {
@@ -190,11 +195,11 @@ final class ConvergedStates {
             lag.onConfirmationRequested();
         }
 
-        Flux<Moment> flux(Runnable onContinued) {
+        Flux<EncodedSnapshot> flux(Runnable onContinued) {
             if (isCompleted) {
                 subscribers.completeStreams();
             }
-            AtomicReference<@Nullable Moment> first = new AtomicReference<>();
+            AtomicReference<@Nullable EncodedSnapshot> first = new AtomicReference<>();
             return Flux.using(
                     () -> firstState().doOnNext(first::set).subscribe(this::onFirstState, this::fail),
                     firstStateRequest ->
@@ -205,14 +210,15 @@ final class ConvergedStates {
         /**
          * Starts to confirm the states after this one, unless that is running already or the streams have completed.
          */
-        private void onFirstState(Moment state) {
+        private void onFirstState(EncodedSnapshot state) {
             if (isCompleted || !isStarted.compareAndSet(false, true)) {
                 subscribers.notifyChanged();
                 return;
             }
             publish(state);
             long firstNumber = state.number(); // The filter must not retain the state.
-            confirmations.update(moments.flux()
+            confirmations.update(snapshots
+                    .flux()
                     .filter(newest -> newest.number() > firstNumber)
                     .concatMap(this::confirmAndPublish, 0)
                     .subscribe(null, this::fail));
@@ -222,18 +228,19 @@ final class ConvergedStates {
          * Emits the first state for a new subscriber: catches up with the members, and has the result confirmed. If a
          * failed member returns before the confirmation, this node may lack its writes, so both steps are repeated.
          */
-        private Mono<Moment> firstState() {
-            return quorums.awaitQuorum(
+        private Mono<EncodedSnapshot> firstState() {
+            return stateConfirmations
+                    .awaitQuorum(
                             InquiryDirection.WE_HOLD_MEMBERS, ack, mode.get().interval())
-                    .then(moments.flux().next())
+                    .then(snapshots.flux().next())
                     .flatMap(candidate -> {
                         if (!isStarted.get()) {
                             lag.onConfirmationRequested();
                         }
-                        BooleanSupplier hasMemberReturned = quorums.watchForReturningMembers();
+                        BooleanSupplier hasMemberReturned = stateConfirmations.watchForReturningMembers();
                         return confirm(
                                         candidate,
-                                        quorums.awaitQuorum(
+                                        stateConfirmations.awaitQuorum(
                                                 InquiryDirection.MEMBER_HOLDS_OURS,
                                                 ack,
                                                 mode.get().interval()))
@@ -242,10 +249,10 @@ final class ConvergedStates {
         }
 
         /** Completes when a state is published, and the next inquiry may begin. */
-        private Mono<Void> confirmAndPublish(Moment candidate) {
+        private Mono<Void> confirmAndPublish(EncodedSnapshot candidate) {
             lag.onConfirmationRequested();
-            quorums.onInquiry(pace);
-            Mono<Void> inquiry = quorums.awaitQuorum(
+            stateConfirmations.onInquiry(pace);
+            Mono<Void> inquiry = stateConfirmations.awaitQuorum(
                     InquiryDirection.MEMBER_HOLDS_OURS, ack, mode.get().interval());
             return confirm(candidate, inquiry).map(this::publish).flatMap(this::pauseAfter);
         }
@@ -255,11 +262,12 @@ final class ConvergedStates {
          * pause.
          */
         private Mono<Void> pauseAfter(Published published) {
-            return quorums.pauseUntil(pace.earliestMillis())
-                    .then(published.consumed().asMono().or(quorums.pauseUntil(pace.usualMillis())));
+            return stateConfirmations
+                    .pauseUntil(pace.earliestMillis())
+                    .then(published.consumed().asMono().or(stateConfirmations.pauseUntil(pace.usualMillis())));
         }
 
-        private Published publish(Moment state) {
+        private Published publish(EncodedSnapshot state) {
             Published published = new Published(state, new OneTimeSignal());
             lastConfirmed = published;
             lag.onConfirmed();
@@ -276,17 +284,17 @@ final class ConvergedStates {
         }
 
         /** Emits nothing until the subscriber's own first state is confirmed, and then always the newest state. */
-        private final class StateSubscription extends ConflatedSubscription<Moment> {
+        private final class StateSubscription extends ConflatedSubscription<EncodedSnapshot> {
 
             /** Contains the subscriber's own first state from its confirmation until the first element is emitted. */
-            private final AtomicReference<@Nullable Moment> first;
+            private final AtomicReference<@Nullable EncodedSnapshot> first;
 
             private final Runnable onContinued;
-            private @Nullable Moment lastEmitted;
+            private @Nullable EncodedSnapshot lastEmitted;
 
             StateSubscription(
-                    CoreSubscriber<? super Moment> subscriber,
-                    AtomicReference<@Nullable Moment> first,
+                    CoreSubscriber<? super EncodedSnapshot> subscriber,
+                    AtomicReference<@Nullable EncodedSnapshot> first,
                     Runnable onContinued) {
                 super(subscriber, subscribers);
                 this.first = first;
@@ -294,7 +302,7 @@ final class ConvergedStates {
             }
 
             @Override
-            public @Nullable Moment next() {
+            public @Nullable EncodedSnapshot next() {
                 Throwable cause = failure;
                 if (cause != null) {
                     throw Exceptions.propagate(cause);
@@ -303,7 +311,7 @@ final class ConvergedStates {
                 if (!isFirstElement) {
                     onContinued.run();
                 }
-                Moment own = isFirstElement ? first.getAndSet(null) : lastEmitted;
+                EncodedSnapshot own = isFirstElement ? first.getAndSet(null) : lastEmitted;
                 if (own == null) {
                     Throwable closed = closedError;
                     if (closed != null) {
@@ -327,7 +335,7 @@ final class ConvergedStates {
             }
 
             @Override
-            protected boolean hasReachedEnd(@Nullable Moment element) {
+            protected boolean hasReachedEnd(@Nullable EncodedSnapshot element) {
                 return lastEmitted != null;
             }
         }

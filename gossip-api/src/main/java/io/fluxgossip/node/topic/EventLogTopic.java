@@ -14,7 +14,12 @@ public final class EventLogTopic<K, V> extends LocalTopic<K, V> {
     public EventLogTopic(Parts<K, V> parts) {
         super(parts, parts.replica());
         this.events = new EventLog(
-                loop, inlet, refusedWrites(), codec, replica, spec().config().limits());
+                loop,
+                topicWriter,
+                refusedWrites(),
+                codec,
+                replica,
+                spec().config().limits());
     }
 
     public EventLog events() {

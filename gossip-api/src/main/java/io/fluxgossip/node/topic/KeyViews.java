@@ -4,7 +4,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.node.stream.SubscribersByKey;
@@ -38,11 +38,17 @@ final class KeyViews<K, V> {
     private final SubscribersByKey subscribers;
 
     /** @param stateNumber returns a number that grows after each change of the store */
-    KeyViews(Loop loop, Inlet inlet, Store store, EntryCodec<K, V> codec, LongSupplier stateNumber, Mono<Void> ready) {
+    KeyViews(
+            Loop loop,
+            TopicWriter topicWriter,
+            Store store,
+            EntryCodec<K, V> codec,
+            LongSupplier stateNumber,
+            Mono<Void> ready) {
         this.store = store;
         this.codec = codec;
         this.stateNumber = stateNumber;
-        this.start = ready.then(Mono.<Boolean>create(sink -> inlet.runAfterCalls(() -> sink.success(true))))
+        this.start = ready.then(Mono.<Boolean>create(sink -> topicWriter.runAfterCalls(() -> sink.success(true))))
                 .onErrorComplete();
         this.subscribers = new SubscribersByKey(loop.delivery());
     }

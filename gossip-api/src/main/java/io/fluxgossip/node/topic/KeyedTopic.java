@@ -58,14 +58,14 @@ public abstract sealed class KeyedTopic<K, V> extends LocalTopic<K, V> implement
         super(parts, merged != null ? merged : Objects.requireNonNullElse(loading, parts.replica()));
         this.propagationTimers = services.propagationTimers;
         this.staleness = services.staleness;
-        this.streams = new ChangeStreams<>(store, codec, services.logBudget, inlet::runAfterCalls);
+        this.streams = new ChangeStreams<>(store, codec, services.logBudget, topicWriter::runAfterCalls);
         this.wholeTopic = new WholeTopicReader<>(
                 loop,
-                inlet,
+                topicWriter,
                 store,
                 loading == null ? () -> replica : loading::visible,
                 codec,
-                receipts.quorums(),
+                receipts.stateConfirmations(),
                 this::mode,
                 services.views,
                 ready());

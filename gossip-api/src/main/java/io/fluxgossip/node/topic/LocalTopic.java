@@ -22,7 +22,7 @@ import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.LatestValueSubscription;
 import io.fluxgossip.node.stream.Subscribers;
 import io.fluxgossip.protocol.GossipCore;
@@ -47,9 +47,9 @@ import reactor.util.Loggers;
  * What every open topic of this node has: its replica, its mode, readiness, acknowledgements, agreement and closing.
  * Each kind of topic adds its reads and writes: {@link ValueTopic}, {@link CellTopic} and {@link EventLogTopic}.
  *
- * <p>A write is encoded on the caller's thread, and enters the loop through the topic's {@link Inlet}. A read uses the
- * store directly, without the loop. All updates that the core applies, local and received, return through {@link
- * #onUpdates} and are passed to the streams.
+ * <p>A write is encoded on the caller's thread, and enters the loop through the topic's {@link TopicWriter}. A read
+ * uses the store directly, without the loop. All updates that the core applies, local and received, return through
+ * {@link #onUpdates} and are passed to the streams.
  *
  * <p>Invariant: codecs and functions of the application run on the caller's or a subscriber's thread, never within the
  * loop.
@@ -60,7 +60,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     final Loop loop;
     final GossipCore core;
-    final Inlet inlet;
+    final TopicWriter topicWriter;
     final WriteReceipts receipts;
     final EntryCodec<K, V> codec;
     final Replica replica;
@@ -118,7 +118,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
             Replica replica,
             ForeignEntries foreign,
             RefusedWrites refusals,
-            Inlet inlet,
+            TopicWriter topicWriter,
             Lifecycle lifecycle,
             WriteReceipts receipts,
             AgreementFeed agreement) {}
@@ -130,15 +130,16 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
         this.replica = parts.replica;
         this.foreign = parts.foreign;
         this.refusals = parts.refusals;
-        this.inlet = parts.inlet;
+        this.topicWriter = parts.topicWriter;
         this.lifecycle = parts.lifecycle;
         this.receipts = parts.receipts;
         this.agreement = parts.agreement;
         this.store = store;
         this.codec = new EntryCodec<>(spec, store, loop::now);
         this.ready = Mono.defer(this::awaitReadiness);
-        this.leave =
-                Mono.defer(inlet::stopAcceptingCalls).then(lifecycle.leave()).cache();
+        this.leave = Mono.defer(topicWriter::stopAcceptingCalls)
+                .then(lifecycle.leave())
+                .cache();
         this.openedMillis = loop.now();
         this.openedWallMillis = loop.clockMillis();
         this.mode = spec.config().mode();
@@ -173,8 +174,8 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
         return lifecycle.mayBeHeldBack();
     }
 
-    public Inlet inlet() {
-        return inlet;
+    public TopicWriter topicWriter() {
+        return topicWriter;
     }
 
     public EntryCodec<K, V> codec() {
@@ -209,7 +210,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     /** Each caller gets a signal of its own, since it may block. The first wait is observed and logged. */
     private Mono<Void> awaitReadiness() {
         if (!isReadyObserved.getAndSet(true)) {
-            return inlet.observe("gossip.ready", readyGate().whenOpen()).doOnSuccess(opened -> logReady());
+            return topicWriter.observe("gossip.ready", readyGate().whenOpen()).doOnSuccess(opened -> logReady());
         }
         return readyGate().isOpen() ? Mono.empty() : readyGate().whenOpen();
     }
@@ -257,7 +258,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     /** Returns whether the topic is closed, or {@link #leave} has begun to close it. */
     public boolean isClosed() {
-        return inlet.isClosed();
+        return topicWriter.isClosed();
     }
 
     @Override
@@ -310,7 +311,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
             loop.perform(input.apply(loop.now()));
             return previous;
         };
-        return inlet.call(change, 1);
+        return topicWriter.call(change, 1);
     }
 
     // Notifications from the node, and values for meters
@@ -414,7 +415,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     /** Completes all streams and fails all waiting calls, after the core has closed the topic. */
     public void close() {
-        inlet.onClosed();
+        topicWriter.onClosed();
 
         failWaiting(new TopicClosedException(name()));
         completeStreams();
@@ -424,7 +425,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     /** Starts the streams after the core has opened the topic. */
     public void onOpened() {
         assert loop.isWithin();
-        inlet.onOpened();
+        topicWriter.onOpened();
         Mode initialMode = core.mode(name());
         onModeSwitched(initialMode);
         setWindow(initialMode.window());

@@ -9,7 +9,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
@@ -53,7 +53,7 @@ public final class MergedCells<K, V> {
 
     private final Loop loop;
     private final GossipCore core;
-    private final Inlet inlet;
+    private final TopicWriter topicWriter;
     private final EntryCodec<K, V> codec;
     private final MergedTopic topic;
     private final Supplier<Mode> mode;
@@ -69,7 +69,7 @@ public final class MergedCells<K, V> {
     MergedCells(
             Loop loop,
             GossipCore core,
-            Inlet inlet,
+            TopicWriter topicWriter,
             EntryCodec<K, V> codec,
             MergedTopic topic,
             Supplier<Mode> mode,
@@ -77,7 +77,7 @@ public final class MergedCells<K, V> {
         this.onKeysChanged = onKeysChanged;
         this.loop = loop;
         this.core = core;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.codec = codec;
         this.topic = topic;
         this.mode = mode;
@@ -124,7 +124,8 @@ public final class MergedCells<K, V> {
             K key, int valueSize, BiFunction<MergedTopic, Bytes, @Nullable PendingWrite> createCell) {
         return Mono.defer(() -> {
             Bytes keyBytes = codec.encodeKey(key);
-            return inlet.write(keyBytes, () -> createCell.apply(current(), keyBytes), keyBytes.size() + valueSize);
+            return topicWriter.write(
+                    keyBytes, () -> createCell.apply(current(), keyBytes), keyBytes.size() + valueSize);
         });
     }
 
@@ -156,15 +157,17 @@ public final class MergedCells<K, V> {
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable Bytes> change) {
         return Mono.defer(() -> {
             Bytes keyBytes = codec.encodeKey(key);
-            return inlet.update(Thread.currentThread(), keyBytes, store(), read -> attempt(keyBytes, read, change));
+            return topicWriter.update(
+                    Thread.currentThread(), keyBytes, store(), read -> attempt(keyBytes, read, change));
         });
     }
 
-    private Inlet.Attempt attempt(Bytes key, @Nullable Entry read, Function<@Nullable V, @Nullable Bytes> change) {
+    private TopicWriter.Attempt attempt(
+            Bytes key, @Nullable Entry read, Function<@Nullable V, @Nullable Bytes> change) {
         Bytes newValue = change.apply(read == null || !read.isShown() ? null : codec.decodeValue(read));
-        return new Inlet.Attempt(
+        return new TopicWriter.Attempt(
                 /* isRemoval= */ false, key.size() + (newValue == null ? 0 : newValue.size()), () -> {
-                    inlet.requireUnchanged(read, store().get(key));
+                    topicWriter.requireUnchanged(read, store().get(key));
                     return newValue == null ? current().remove(key) : current().put(key, newValue);
                 });
     }
@@ -187,7 +190,7 @@ public final class MergedCells<K, V> {
     private void cleanUp() {
         assert loop.isWithin();
         cleanupMillis = Long.MAX_VALUE;
-        if (!inlet.isClosed() && inlet.heldBackReason() == null) {
+        if (!topicWriter.isClosed() && topicWriter.heldBackReason() == null) {
             List<KeyChange<Bytes, Entry>> released = current().releaseKeptCells();
             if (!released.isEmpty()) {
                 onKeysChanged.accept(released);
@@ -201,7 +204,7 @@ public final class MergedCells<K, V> {
             }
             List<Entry> absorbedCells = topic.takeCellsToExpire();
             if (!absorbedCells.isEmpty()) {
-                inlet.submitInput(now -> core.expireRedundant(now, codec.topic(), absorbedCells));
+                topicWriter.submitInput(now -> core.expireRedundant(now, codec.topic(), absorbedCells));
             }
             if (appliedCount >= MergedTopic.CLEANUP_BATCH_SIZE) {
                 cleanUpWithin(CLEANUP_BACKLOG_PAUSE_MILLIS);
@@ -237,7 +240,7 @@ public final class MergedCells<K, V> {
 
     /** Returns whether the write was applied. A refusal is logged, since no caller could receive it. */
     private boolean applyCleanupWrite(PendingWrite write) {
-        WriteRefusedException refusal = inlet.applyAll(List.of(write)).refusal();
+        WriteRefusedException refusal = topicWriter.applyAll(List.of(write)).refusal();
         if (refusal != null) {
             codec.logRefusal(refusal.getMessage());
         }

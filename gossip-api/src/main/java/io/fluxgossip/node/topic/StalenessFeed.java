@@ -57,7 +57,7 @@ public final class StalenessFeed {
     private final Waits waits;
     private final Members members;
     private final HealthMonitor health;
-    private final Quorums quorums;
+    private final StateConfirmations stateConfirmations;
     private final String topic;
     private final Consumer<StalenessFeed> registerGauge;
     private final Subscribers subscribers;
@@ -146,14 +146,14 @@ public final class StalenessFeed {
             Waits waits,
             Members members,
             HealthMonitor health,
-            Quorums quorums,
+            StateConfirmations stateConfirmations,
             String topic,
             Consumer<StalenessFeed> registerGauge) {
         this.loop = loop;
         this.waits = waits;
         this.members = members;
         this.health = health;
-        this.quorums = quorums;
+        this.stateConfirmations = stateConfirmations;
         this.topic = topic;
         this.registerGauge = registerGauge;
         this.subscribers = new Subscribers(loop.delivery());
@@ -282,7 +282,8 @@ public final class StalenessFeed {
     private void beginIfDue(Checks checks, long now, long lateMillis) {
         if (checks.running == null && checks.begunMillis < tickMillis) {
             checks.begunMillis = now;
-            checks.running = quorums.awaitFreshness(withoutFailedMembers(checks.ack), now, lateMillis)
+            checks.running = stateConfirmations
+                    .awaitFreshness(withoutFailedMembers(checks.ack), now, lateMillis)
                     .subscribeOn(loop.delivery())
                     .subscribe(
                             null,

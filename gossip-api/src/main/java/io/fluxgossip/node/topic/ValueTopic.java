@@ -15,7 +15,7 @@ import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
 import io.fluxgossip.node.member.Members;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import java.util.List;
@@ -59,14 +59,14 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     @Override
     public Mono<Version> put(K key, V value) {
-        return Mono.defer(() -> inlet.write(codec.encodeWrite(key, value, null, null)));
+        return Mono.defer(() -> topicWriter.write(codec.encodeWrite(key, value, null, null)));
     }
 
     @Override
     public Mono<Version> put(K key, V value, Put options) {
         PutParts parts = Access.parts(options, PutParts.class);
         Function<Thread, Mono<Version>> write =
-                caller -> inlet.write(caller, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
+                caller -> topicWriter.write(caller, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
         Mono<Version> applied =
                 parts.condition() == null ? Mono.defer(() -> write.apply(Thread.currentThread())) : whenReady(write);
         Ack ack = parts.heldBy();
@@ -84,7 +84,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
     public Mono<V> putIfAbsent(K key, V value) {
         return Mono.defer(() -> {
             Absence absence = new Absence();
-            return whenReady(caller -> inlet.write(caller, codec.encodeWrite(key, value, null, absence)))
+            return whenReady(caller -> topicWriter.write(caller, codec.encodeWrite(key, value, null, absence)))
                     .then(Mono.<V>empty())
                     .onErrorResume(
                             WriteConflictException.class,
@@ -106,14 +106,14 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     @Override
     public Mono<Void> putAll(Publisher<? extends Map.Entry<K, V>> entries) {
-        return inlet.<Map.Entry<K, V>>writeAll(entries, codec::encodeWrite, limits());
+        return topicWriter.<Map.Entry<K, V>>writeAll(entries, codec::encodeWrite, limits());
     }
 
     @Override
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
         return whenReady(caller -> {
             Bytes encoded = codec.encodeKey(key);
-            return inlet.update(caller, encoded, replica, held -> attempt(encoded, held, change));
+            return topicWriter.update(caller, encoded, replica, held -> attempt(encoded, held, change));
         });
     }
 
@@ -129,7 +129,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
      * Applies the function to an entry. The resulting write fails with a conflict if the key has changed meanwhile.
      * A null result deletes the key. A replaced value keeps its remaining lifetime, and a new one gets the topic's.
      */
-    private Inlet.@Nullable Attempt attempt(
+    private TopicWriter.@Nullable Attempt attempt(
             Bytes key, @Nullable Entry held, Function<@Nullable V, @Nullable V> change) {
         V oldValue = held == null || !held.isShown() ? null : codec.decodeValue(held);
         V newValue = change.apply(oldValue);
@@ -139,10 +139,10 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
         Predicate<@Nullable Entry> isUnchanged = isUnchangedSince(held);
         Bytes value = newValue == null ? null : codec.encodeValue(key, newValue);
         if (value == null) {
-            return Inlet.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
+            return TopicWriter.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
         }
         ownership.checkUpdateOf(held);
-        return Inlet.Attempt.of(
+        return TopicWriter.Attempt.of(
                 oldValue == null
                         ? new PendingWrite(key, value, codec.parts().lease(), isUnchanged)
                         : PendingWrite.thatKeepsLease(key, value, isUnchanged));
@@ -162,7 +162,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     @Override
     public Mono<Version> remove(K key) {
-        return Mono.defer(() -> inlet.write(new PendingWrite(codec.encodeKey(key), null)));
+        return Mono.defer(() -> topicWriter.write(new PendingWrite(codec.encodeKey(key), null)));
     }
 
     @Override
@@ -172,7 +172,8 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
         }
         Predicate<@Nullable Entry> condition =
                 entry -> entry != null && entry.version().equals(expected);
-        return whenReady(caller -> inlet.write(caller, new PendingWrite(codec.encodeKey(key), null, null, condition)));
+        return whenReady(
+                caller -> topicWriter.write(caller, new PendingWrite(codec.encodeKey(key), null, null, condition)));
     }
 
     @Override
@@ -211,13 +212,14 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
     /** Compares again after each write, since the source may have changed meanwhile. */
     private Mono<Void> correct(Mirror<K, V> mirror, Bytes key) {
         return Mono.fromSupplier(() -> mirror.correctionFor(key))
-                .flatMap(write -> inlet.write(write)
+                .flatMap(write -> topicWriter
+                        .write(write)
                         .onErrorComplete(WriteConflictException.class)
                         .then(correct(mirror, key)));
     }
 
     private Mono<Void> writeAll(List<PendingWrite> writes) {
-        return inlet.writeAll(Flux.fromIterable(writes), Function.identity(), limits());
+        return topicWriter.writeAll(Flux.fromIterable(writes), Function.identity(), limits());
     }
 
     private Limits limits() {

@@ -9,11 +9,11 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.loop.Loop;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
+import io.fluxgossip.node.stream.EncodedSnapshot;
 import io.fluxgossip.node.stream.LazyStates;
-import io.fluxgossip.node.stream.Moment;
-import io.fluxgossip.node.stream.Moments;
 import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.node.stream.SnapshotFeed;
 import io.fluxgossip.node.stream.StateDecoder;
 import io.fluxgossip.node.view.LocalView;
 import io.fluxgossip.node.view.NumberedState;
@@ -37,8 +37,9 @@ import reactor.core.publisher.Mono;
  * Implements the reads of {@link KeyedTopic} that concern all entries at once: keys, snapshots, streams of states, and
  * views.
  *
- * <p>The streams have two sources of immutable, encoded states ({@link Moment}). {@link Moments} emits the states of
- * this node, and {@link ConvergedStates} those of them that members have confirmed to hold. This class decodes them.
+ * <p>The streams have two sources of immutable, encoded states ({@link EncodedSnapshot}). {@link SnapshotFeed} emits
+ * the states of this node, and {@link ConvergedStates} those of them that members have confirmed to hold. This class
+ * decodes them.
  */
 final class WholeTopicReader<K, V> {
 
@@ -46,7 +47,7 @@ final class WholeTopicReader<K, V> {
     private final EntryCodec<K, V> codec;
     private final ViewEngine views;
     private final Mono<Void> ready;
-    private final Moments moments;
+    private final SnapshotFeed snapshots;
     private final ConvergedStates convergedStates;
     private final KeyViews<K, V> keyViews;
     private final AtomicInteger subscriberCount = new AtomicInteger();
@@ -60,11 +61,11 @@ final class WholeTopicReader<K, V> {
      */
     WholeTopicReader(
             Loop loop,
-            Inlet inlet,
+            TopicWriter topicWriter,
             Store store,
             Supplier<Replica> replica,
             EntryCodec<K, V> codec,
-            Quorums quorums,
+            StateConfirmations stateConfirmations,
             Supplier<Mode> mode,
             ViewEngine views,
             Mono<Void> ready) {
@@ -72,9 +73,9 @@ final class WholeTopicReader<K, V> {
         this.ready = ready;
         this.store = store;
         this.codec = codec;
-        this.moments = new Moments(loop, inlet::runAfterCalls, store, replica);
-        this.convergedStates = new ConvergedStates(loop, moments, store, quorums, mode);
-        this.keyViews = new KeyViews<>(loop, inlet, store, codec, moments::currentNumber, ready);
+        this.snapshots = new SnapshotFeed(loop, topicWriter::runAfterCalls, store, replica);
+        this.convergedStates = new ConvergedStates(loop, snapshots, store, stateConfirmations, mode);
+        this.keyViews = new KeyViews<>(loop, topicWriter, store, codec, snapshots::currentNumber, ready);
     }
 
     /** Returns the entries without tombstones, and without values whose owner has gone. */
@@ -104,7 +105,7 @@ final class WholeTopicReader<K, V> {
 
     /** See {@link ReadableTopic#states}. */
     Flux<Snapshot<K, V>> states() {
-        return decode(moments.flux(), (moment, rows) -> new Snapshot<>(rows, moment.digest()));
+        return decode(snapshots.flux(), (snapshot, rows) -> new Snapshot<>(rows, snapshot.digest()));
     }
 
     /** See {@link ReadableTopic#converged(Ack)}. Skips a state that has neither other entries nor further writes. */
@@ -114,7 +115,7 @@ final class WholeTopicReader<K, V> {
             return counted(convergedStates
                     .flux(ack, decoder::finishFirst)
                     .distinctUntilChanged(Function.identity(), (previous, next) -> !next.hasChangedSince(previous))
-                    .map(moment -> new Snapshot<>(decoder.decode(moment), moment.digest())));
+                    .map(snapshot -> new Snapshot<>(decoder.decode(snapshot), snapshot.digest())));
         });
     }
 
@@ -123,8 +124,8 @@ final class WholeTopicReader<K, V> {
         return LocalView.of(
                         views,
                         this,
-                        rowsWhenReady(moments.flux()),
-                        Mono.fromSupplier(moments::currentNumber),
+                        rowsWhenReady(snapshots.flux()),
+                        Mono.fromSupplier(snapshots::currentNumber),
                         codec::encodeKey)
                 .withKeySources(keyViews::sourceOf);
     }
@@ -134,23 +135,24 @@ final class WholeTopicReader<K, V> {
      * state confirmed for itself, and begins with that state or a later one.
      */
     View<K, V> convergedView(Ack ack) {
-        Mono<Long> minFirstNumber = ready.then(convergedStates.flux(ack).next()).map(Moment::number);
+        Mono<Long> minFirstNumber = ready.then(convergedStates.flux(ack).next()).map(EncodedSnapshot::number);
         return LocalView.of(
                 views, List.of(this, ack), rowsWhenReady(convergedStates.flux(ack)), minFirstNumber, codec::encodeKey);
     }
 
     /** Decodes states from the time when the topic is ready. Completes empty if the topic is closed before. */
-    private Flux<NumberedState<Rows<K, V>>> rowsWhenReady(Flux<Moment> states) {
+    private Flux<NumberedState<Rows<K, V>>> rowsWhenReady(Flux<EncodedSnapshot> states) {
         return ready.thenReturn(states)
                 .onErrorComplete()
-                .flatMapMany(source -> decode(source, (moment, rows) -> new NumberedState<>(moment.number(), rows)));
+                .flatMapMany(
+                        source -> decode(source, (snapshot, rows) -> new NumberedState<>(snapshot.number(), rows)));
     }
 
     /** Decodes states for each subscriber separately, so that no two share an object. */
-    private <T> Flux<T> decode(Flux<Moment> states, BiFunction<Moment, Rows<K, V>, T> toElement) {
+    private <T> Flux<T> decode(Flux<EncodedSnapshot> states, BiFunction<EncodedSnapshot, Rows<K, V>, T> toElement) {
         return Flux.defer(() -> {
             StateDecoder<K, V> decoder = new StateDecoder<>(codec);
-            return counted(states.map(moment -> toElement.apply(moment, decoder.decode(moment))));
+            return counted(states.map(snapshot -> toElement.apply(snapshot, decoder.decode(snapshot))));
         });
     }
 
@@ -160,13 +162,13 @@ final class WholeTopicReader<K, V> {
 
     /** Called when the core has opened the topic. */
     void onOpened() {
-        moments.onTopicOpened();
+        snapshots.onTopicOpened();
     }
 
     /** Passes updates that the store contains already to the streams. */
     void onUpdates(List<? extends KeyChange<Bytes, Entry>> updates) {
         convergedStates.onTopicChanged();
-        moments.changed(updates);
+        snapshots.changed(updates);
         keyViews.changed(updates);
     }
 
@@ -187,7 +189,7 @@ final class WholeTopicReader<K, V> {
     /** Completes the subscribers after they have received the last state. */
     void completeStreams() {
         convergedStates.completeStreams();
-        moments.completeStreams();
+        snapshots.completeStreams();
         keyViews.completeStreams();
     }
 }

@@ -18,7 +18,7 @@ import io.fluxgossip.node.join.Joining;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.confirmation.Goal;
 import io.fluxgossip.protocol.confirmation.Quorum;
@@ -47,18 +47,18 @@ public final class WriteReceipts {
     private final Loop loop;
     private final GossipCore core;
     private final Waits waits;
-    private final Inlet inlet;
+    private final TopicWriter topicWriter;
     private final Members members;
     private final Joining joining;
     private final Connections connections;
-    private final Quorums quorums;
+    private final StateConfirmations stateConfirmations;
     private final String topic;
 
     public WriteReceipts(
             Loop loop,
             GossipCore core,
             Waits waits,
-            Inlet inlet,
+            TopicWriter topicWriter,
             Members members,
             Joining joining,
             Connections connections,
@@ -66,21 +66,21 @@ public final class WriteReceipts {
         this.loop = loop;
         this.core = core;
         this.waits = waits;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.members = members;
         this.joining = joining;
         this.connections = connections;
-        this.quorums = new Quorums(loop, waits, inlet, members, topic);
+        this.stateConfirmations = new StateConfirmations(loop, waits, topicWriter, members, topic);
         this.topic = topic;
     }
 
-    public Quorums quorums() {
-        return quorums;
+    public StateConfirmations stateConfirmations() {
+        return stateConfirmations;
     }
 
     /** Emits the version when this node holds the write or a newer one to its key, even if the node is closed. */
     Mono<Version> await(Version version) {
-        return waits.follow(Goal.arrival(topic, version), inlet::afterOpening)
+        return waits.follow(Goal.arrival(topic, version), topicWriter::afterOpening)
                 .next()
                 .then()
                 .onErrorComplete(closed -> core.isOpen(topic) && core.holds(topic, version))
@@ -111,7 +111,7 @@ public final class WriteReceipts {
             return Mono.error(noMemberMatchesError(version, condition));
         }
         Goal goal = Goal.holders(topic, version, condition.quorum(), selected);
-        return waits.follow(goal.lateAfter(startMillis + limitMillis - loop.now()), inlet::afterOpening)
+        return waits.follow(goal.lateAfter(startMillis + limitMillis - loop.now()), topicWriter::afterOpening)
                 .next()
                 .map(progress -> resultOf(version, ack, progress, loop.now() - startMillis))
                 .publishOn(loop.delivery());
@@ -138,7 +138,7 @@ public final class WriteReceipts {
                             "write " + version + " is not held by " + ack + " after " + tookMillis + " ms: " + reason
                                     + "; the write itself stays");
         }
-        quorums.warnIfMajorityIsUnsafe(ack, progress.receipts().values());
+        stateConfirmations.warnIfMajorityIsUnsafe(ack, progress.receipts().values());
         return result;
     }
 
@@ -162,7 +162,7 @@ public final class WriteReceipts {
                         Goal.holders(topic, version, Quorum.ALL, null)
                                 .lateAfter(ANSWER_MILLIS)
                                 .withEachChange(),
-                        inlet::afterOpening)
+                        topicWriter::afterOpening)
                 .skipUntil(progress -> progress.isLate() || haveAllAnswered(progress))
                 .map(progress -> new Explanation(version, holdersOf(progress, exchangeInterval)))
                 .distinctUntilChanged(explanation ->

@@ -310,7 +310,7 @@ public final class LocalView<K, V> implements View<K, V> {
 
     @Override
     public Mono<LiveMap<K, V>> keep() {
-        return KeptRows.of(rows(), engine.timers());
+        return LocalLiveMap.of(rows(), engine.timers());
     }
 
     @Override

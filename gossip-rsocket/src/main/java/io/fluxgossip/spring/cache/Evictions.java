@@ -8,7 +8,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.node.SharedTopics;
+import io.fluxgossip.node.NodeInternals;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
@@ -102,7 +102,7 @@ final class Evictions {
         this.topic = topic;
         this.node = node;
         long random = new SplittableRandom().nextLong();
-        this.self = node instanceof SharedTopics local && local.isObserver()
+        this.self = node instanceof NodeInternals local && local.isObserver()
                 ? Long.toHexString(random)
                 : prefixOf(node.id()) + Integer.toHexString((int) random);
     }

@@ -27,11 +27,11 @@ import reactor.util.Loggers;
  * Creates the two parts that a merging topic has in addition to its {@link CellTopic}: the {@link MergedTopic} that
  * combines the entries of all writers of a key, and the typed wrapper that the application uses.
  */
-public final class MergedTopics {
+public final class MergingTopicFactory {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    private MergedTopics() {}
+    private MergingTopicFactory() {}
 
     /**
      * Creates the merged state of a topic that is about to be opened, and fills it with the entries that the replica

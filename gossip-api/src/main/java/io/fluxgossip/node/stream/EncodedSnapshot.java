@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a whole topic, taken between two inputs of the core. Its entries are still encoded.
- * {@link Moments} creates the snapshots, and state streams and views are derived from them.
+ * {@link SnapshotFeed} creates the snapshots, and state streams and views are derived from them.
  *
  * @param number orders the snapshots of a topic; it increases with each change
  * @param entries may include entries that readers do not see; unchanged parts are shared with the store
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param writer the origin under which this node was writing
  * @param gcWatermark the timestamp up to which tombstones may have been purged
  */
-public record Moment(long number, StoreSnapshot<Bytes, Entry> entries, Digest digest, NodeId writer, long gcWatermark) {
+public record EncodedSnapshot(
+        long number, StoreSnapshot<Bytes, Entry> entries, Digest digest, NodeId writer, long gcWatermark) {
 
     /** Returns the entry of a key if readers see its value; null otherwise. */
     public @Nullable Entry get(Bytes key) {
@@ -33,7 +34,7 @@ public record Moment(long number, StoreSnapshot<Bytes, Entry> entries, Digest di
     }
 
     /** Passes on each key for which readers see another entry than in an earlier snapshot; all keys if that is null. */
-    public void forEachChangeSince(@Nullable Moment earlier, HashTrie.ChangeConsumer<Bytes, Entry> action) {
+    public void forEachChangeSince(@Nullable EncodedSnapshot earlier, HashTrie.ChangeConsumer<Bytes, Entry> action) {
         StoreSnapshot<Bytes, Entry> older = earlier == null ? entries.cleared() : earlier.entries;
         older.forEachDifference(entries, (key, before, after) -> {
             if (!Objects.equals(shown(before), shown(after))) {
@@ -49,32 +50,32 @@ public record Moment(long number, StoreSnapshot<Bytes, Entry> entries, Digest di
      * node's present state then need not have held that write, so its confirmation proves nothing about the earlier
      * snapshot.
      */
-    public boolean mayHaveWithdrawnWritesOf(Moment earlier) {
+    public boolean mayHaveWithdrawnWritesOf(EncodedSnapshot earlier) {
         boolean hasNewOrigin = !writer.equals(earlier.writer);
         return hasNewOrigin || hasPurgedBeyond(earlier) || earlier.coversMoreThan(this);
     }
 
     /** Returns whether purging has advanced since an earlier snapshot, past all writes that it covers. */
-    private boolean hasPurgedBeyond(Moment earlier) {
+    private boolean hasPurgedBeyond(EncodedSnapshot earlier) {
         return gcWatermark > earlier.gcWatermark
                 && earlier.digest.watermarks().values().stream().allMatch(watermark -> watermark < gcWatermark);
     }
 
     /** Returns a copy without the entries of these keys. */
-    public Moment without(List<Bytes> keys) {
+    public EncodedSnapshot without(List<Bytes> keys) {
         StoreSnapshot<Bytes, Entry> remaining = entries;
         for (Bytes key : keys) {
             remaining = remaining.with(key, null);
         }
-        return new Moment(number, remaining, digest, writer, gcWatermark);
+        return new EncodedSnapshot(number, remaining, digest, writer, gcWatermark);
     }
 
     /** Returns whether this snapshot has other entries than an earlier one, or its digest covers further writes. */
-    public boolean hasChangedSince(Moment earlier) {
+    public boolean hasChangedSince(EncodedSnapshot earlier) {
         return coversMoreThan(earlier) || showsOtherEntriesThan(earlier);
     }
 
-    private boolean showsOtherEntriesThan(Moment earlier) {
+    private boolean showsOtherEntriesThan(EncodedSnapshot earlier) {
         KeyChange<Bytes, Entry> next = earlier.entries.nextDifference(entries, null);
         while (next != null && Objects.equals(shown(next.previous()), shown(next.entry()))) {
             next = earlier.entries.nextDifference(entries, next.key());
@@ -82,7 +83,7 @@ public record Moment(long number, StoreSnapshot<Bytes, Entry> entries, Digest di
         return next != null;
     }
 
-    private boolean coversMoreThan(Moment other) {
+    private boolean coversMoreThan(EncodedSnapshot other) {
         return !digest.where((origin, watermark) -> watermark > other.digest.watermark(origin))
                 .isEmpty();
     }

@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
  * <p>Every event is replicated to all members. The names of its recipients are stored with the payload, where an empty
  * list stands for all, and a member skips the events that are not addressed to it.
  */
-public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
+public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
 
     private final ReplicatedTopic topic;
     private final EntryCodec<?, T> codec;
@@ -52,7 +52,7 @@ public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
      * @param gate delays a call until the topic is ready
      * @param ownName the name of this node
      */
-    public LocalEvents(
+    public LocalEventTopic(
             ReplicatedTopic topic,
             EntryCodec<?, T> codec,
             EventLog log,
@@ -204,7 +204,7 @@ public final class LocalEvents<T> implements EventTopic<T>, TopicDelegate {
     /** Each call that opens the topic creates an instance, and the instances of one open topic are equal. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof LocalEvents<?> events && topic.equals(events.topic);
+        return other instanceof LocalEventTopic<?> events && topic.equals(events.topic);
     }
 
     @Override

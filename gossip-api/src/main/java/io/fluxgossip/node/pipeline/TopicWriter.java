@@ -51,7 +51,7 @@ import reactor.util.retry.Retry;
  * <p>Each way to close a topic or node, except {@code dispose}, waits for all of them through {@link
  * #whenCallsSubmitted}.
  */
-public final class Inlet {
+public final class TopicWriter {
 
     private static final String PUT = "gossip.put";
     private static final String REMOVE = "gossip.remove";
@@ -122,7 +122,7 @@ public final class Inlet {
         }
     }
 
-    Inlet(
+    TopicWriter(
             Loop loop,
             GossipCore core,
             Telemetry telemetry,

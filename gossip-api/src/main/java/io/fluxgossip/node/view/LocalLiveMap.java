@@ -22,7 +22,7 @@ import reactor.util.retry.Retry;
  * <p>Invariant: reads never go back. New rows are published before the table is changed, and reads use those rows until
  * the table has caught up.
  */
-final class KeptRows<K, V> implements LiveMap<K, V> {
+final class LocalLiveMap<K, V> implements LiveMap<K, V> {
 
     // The pauses before a view that has failed is subscribed to again
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -37,13 +37,13 @@ final class KeptRows<K, V> implements LiveMap<K, V> {
     /** Whether the map was emitted, which has made the application its owner. */
     private volatile boolean isEmitted;
 
-    private KeptRows() {}
+    private LocalLiveMap() {}
 
     /** Emits a map when it has its first rows. The map is disposed if the subscriber cancels before it receives it. */
     static <K, V> Mono<LiveMap<K, V>> of(Flux<Rows<K, V>> states, Scheduler timers) {
-        return Mono.<LiveMap<K, V>>create(sink -> new KeptRows<K, V>().follow(states, timers, sink))
+        return Mono.<LiveMap<K, V>>create(sink -> new LocalLiveMap<K, V>().follow(states, timers, sink))
                 .doOnDiscard(Disposable.class, discarded -> {
-                    if (discarded instanceof KeptRows<?, ?>) {
+                    if (discarded instanceof LocalLiveMap<?, ?>) {
                         discarded.dispose();
                     }
                 });

@@ -24,8 +24,8 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * Produces the stream of immutable snapshots ({@link Moment}) of one topic, from which its state streams and views
- * are derived. A snapshot is taken only when a subscriber has demand, and costs time in proportion to what has
+ * Produces the stream of immutable snapshots ({@link EncodedSnapshot}) of one topic, from which its state streams and
+ * views are derived. A snapshot is taken only when a subscriber has demand, and costs time in proportion to what has
  * changed since the previous one.
  *
  * <p>The work is split so that the loop does little of it:
@@ -40,7 +40,7 @@ import reactor.core.publisher.Flux;
  * <p>The first snapshot is that of the store instead, and so is one after many changes. Such a snapshot is cheap,
  * but makes the store copy a page for each of the next writes. Without subscribers nothing is collected or kept.
  */
-public final class Moments {
+public final class SnapshotFeed {
 
     /** Number of changed keys that are collected in any topic. A large one collects up to an eighth of its keys. */
     private static final int MIN_COLLECTED_KEYS = 1_024;
@@ -68,10 +68,10 @@ public final class Moments {
      * The captured work that waits for the build task; null if there is none. It returns the next snapshot, or null to
      * release the latest one when no subscriber is left.
      */
-    private final AtomicReference<@Nullable Supplier<@Nullable Moment>> pendingBuild = new AtomicReference<>();
+    private final AtomicReference<@Nullable Supplier<@Nullable EncodedSnapshot>> pendingBuild = new AtomicReference<>();
 
     /** Null before the first snapshot, and when neither a subscriber nor the next snapshot needs it. */
-    private volatile @Nullable Moment latest;
+    private volatile @Nullable EncodedSnapshot latest;
 
     /** Number of subscribers that have demand, and wait for a snapshot. */
     private final AtomicInteger awaitingCount = new AtomicInteger();
@@ -120,7 +120,7 @@ public final class Moments {
      * @param store the entries that readers see: the replica, or what is merged from it
      * @param replica provides the digest that belongs to the store
      */
-    public Moments(Loop loop, Executor afterWrites, Store store, Supplier<Replica> replica) {
+    public SnapshotFeed(Loop loop, Executor afterWrites, Store store, Supplier<Replica> replica) {
         this.loop = loop;
         this.afterWrites = afterWrites;
         this.store = store;
@@ -130,8 +130,8 @@ public final class Moments {
     }
 
     /** Emits the topic as it is when the subscriber has demand, if it has changed since the last element. */
-    public Flux<Moment> flux() {
-        return subscribers.<Moment>flux(MomentSubscription::new);
+    public Flux<EncodedSnapshot> flux() {
+        return subscribers.<EncodedSnapshot>flux(MomentSubscription::new);
     }
 
     /** Returns the number that a snapshot would have if it were taken at this instant. */
@@ -193,7 +193,7 @@ public final class Moments {
     }
 
     /** Captures the state of the topic, and returns the work that builds its snapshot. */
-    private Supplier<@Nullable Moment> capture() {
+    private Supplier<@Nullable EncodedSnapshot> capture() {
         assert loop.isWithin();
         Collected collected = pendingUpdates;
         if (subscribers.isEmpty()) {
@@ -201,7 +201,7 @@ public final class Moments {
             return () -> null;
         }
         pendingUpdates = new Collected();
-        Moment previous = latest;
+        EncodedSnapshot previous = latest;
 
         long number = changeCount.get();
         Replica visible = replica.get();
@@ -210,15 +210,15 @@ public final class Moments {
         long gcWatermark = visible.gcWatermark();
         if (collected == null || previous == null || loop.now() >= rebaseMillis) {
             rebaseMillis = store.tombstones() == 0 ? Long.MAX_VALUE : loop.now() + TOMBSTONE_MILLIS;
-            Moment whole = new Moment(number, store.snapshot(), digest, writer, gcWatermark);
+            EncodedSnapshot whole = new EncodedSnapshot(number, store.snapshot(), digest, writer, gcWatermark);
             return () -> whole;
         }
-        return () -> new Moment(number, collected.applyTo(previous.entries()), digest, writer, gcWatermark);
+        return () -> new EncodedSnapshot(number, collected.applyTo(previous.entries()), digest, writer, gcWatermark);
     }
 
     /** Runs the captured work, and wakes the subscribers. Returns false, since the task needs no further run. */
     private boolean build() {
-        Supplier<@Nullable Moment> next = pendingBuild.getAndSet(null);
+        Supplier<@Nullable EncodedSnapshot> next = pendingBuild.getAndSet(null);
         if (next != null) {
             try {
                 latest = next.get();
@@ -235,7 +235,7 @@ public final class Moments {
     }
 
     /** Emits the latest snapshot to one subscriber, and requests a new one if that is outdated. */
-    private final class MomentSubscription extends ConflatedSubscription<Moment> {
+    private final class MomentSubscription extends ConflatedSubscription<EncodedSnapshot> {
         /** The number of the snapshot that was emitted last; 0 before the first. */
         private long lastEmittedNumber;
 
@@ -248,12 +248,12 @@ public final class Moments {
         /** The number that the last snapshot must have at least, once the streams are completed. */
         private volatile long finalNumber;
 
-        MomentSubscription(CoreSubscriber<? super Moment> subscriber) {
+        MomentSubscription(CoreSubscriber<? super EncodedSnapshot> subscriber) {
             super(subscriber, subscribers);
         }
 
         @Override
-        public @Nullable Moment next() {
+        public @Nullable EncodedSnapshot next() {
             if (!isAwaitingSnapshot()) {
                 requiredNumber = changeCount.get();
                 if (!isAwaitingSnapshot()) {
@@ -261,14 +261,14 @@ public final class Moments {
                 }
                 awaitingCount.incrementAndGet();
             }
-            Moment moment = latest;
-            if (moment == null || moment.number() < requiredNumber) {
+            EncodedSnapshot snapshot = latest;
+            if (snapshot == null || snapshot.number() < requiredNumber) {
                 requestSnapshot();
                 return null;
             }
-            lastEmittedNumber = moment.number();
+            lastEmittedNumber = snapshot.number();
             awaitingCount.decrementAndGet();
-            return moment;
+            return snapshot;
         }
 
         /** Returns whether the subscriber has had demand since the topic changed. */
@@ -282,7 +282,7 @@ public final class Moments {
         }
 
         @Override
-        protected boolean hasReachedEnd(@Nullable Moment element) {
+        protected boolean hasReachedEnd(@Nullable EncodedSnapshot element) {
             return lastEmittedNumber >= finalNumber;
         }
 

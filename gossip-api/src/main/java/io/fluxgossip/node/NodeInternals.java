@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
 /**
  * The access of the library's other modules and of a simulated cluster to the insides of a node. Not for applications.
  */
-public interface SharedTopics {
+public interface NodeInternals {
 
     /** The time limit of the handover in {@code leave()}. */
     Duration MAX_HANDOVER = Duration.ofMillis(Handovers.TOTAL_MILLIS);

@@ -12,7 +12,7 @@ import io.fluxgossip.protocol.message.Message.State;
  * the last write. Therefore each generation has an <i>announcement</i>: an empty record that does not end a batch.
  * Those versions never write such a record, and read it without effect.
  */
-final class Heartbeats {
+final class IdleRecords {
 
     /** Number of heartbeats within {@code tombstoneTtl}. */
     private static final int PER_TOMBSTONE_TTL = 32;
@@ -20,7 +20,7 @@ final class Heartbeats {
     /** Shortest interval, so that a short {@code tombstoneTtl} does not keep an idle disk busy. */
     private static final long MIN_INTERVAL_MILLIS = 1_800_000;
 
-    private Heartbeats() {}
+    private IdleRecords() {}
 
     /** Returns the time without a record after which a heartbeat is due. */
     static long intervalMillis(TopicConfig config) {

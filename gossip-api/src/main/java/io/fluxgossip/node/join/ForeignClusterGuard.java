@@ -32,7 +32,7 @@ import java.util.zip.CRC32;
  * The name counts only if neither side can resolve it, as when its record has ended with the seed. A seed that is up
  * does not count: it gives the two nodes a member in common, unless its address was reused as well.
  */
-public final class Strangers {
+public final class ForeignClusterGuard {
 
     /** Largest number of addresses, of members, and of seeds in a search. So it takes at most 2 kB of a hello. */
     private static final int MAX_LISTED = 128;
@@ -48,7 +48,7 @@ public final class Strangers {
     private final SeedSearch seeds;
     private final boolean hasSeeds;
 
-    public Strangers(NodeId self, Members members, SeedSearch seeds, boolean hasSeeds) {
+    public ForeignClusterGuard(NodeId self, Members members, SeedSearch seeds, boolean hasSeeds) {
         this.hasSeeds = hasSeeds;
         this.self = self;
         this.members = members;

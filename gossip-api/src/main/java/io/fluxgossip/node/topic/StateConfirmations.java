@@ -10,7 +10,7 @@ import io.fluxgossip.model.Receipt;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
-import io.fluxgossip.node.pipeline.Inlet;
+import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.confirmation.Goal;
 import io.fluxgossip.protocol.confirmation.Quorum;
 import io.fluxgossip.protocol.context.Effect;
@@ -33,7 +33,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /** Waits until the whole state of one topic has been compared with the members that an {@link Ack} requires. */
-public final class Quorums {
+public final class StateConfirmations {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -50,7 +50,7 @@ public final class Quorums {
 
     private final Loop loop;
     private final Waits waits;
-    private final Inlet inlet;
+    private final TopicWriter topicWriter;
     private final Members members;
     private final String topic;
 
@@ -59,10 +59,10 @@ public final class Quorums {
     /** The revision of the membership at the last warning about a majority. */
     private final AtomicInteger majorityWarningRevision = new AtomicInteger();
 
-    public Quorums(Loop loop, Waits waits, Inlet inlet, Members members, String topic) {
+    public StateConfirmations(Loop loop, Waits waits, TopicWriter topicWriter, Members members, String topic) {
         this.loop = loop;
         this.waits = waits;
-        this.inlet = inlet;
+        this.topicWriter = topicWriter;
         this.members = members;
         this.topic = topic;
     }
@@ -81,7 +81,7 @@ public final class Quorums {
             long startMillis = loop.now();
             return waits.follow(
                             Goal.state(topic, direction, quorum, selected).lateAfter(warningMillis),
-                            inlet::afterOpening)
+                            topicWriter::afterOpening)
                     .doOnNext(progress -> warnIfLate(progress, direction, ack, startMillis));
         });
     }
@@ -91,7 +91,7 @@ public final class Quorums {
         return awaitWithSameSelection(
                 ack,
                 (quorum, selected) -> waits.follow(
-                        Goal.freshness(topic, quorum, selected, sinceMillis, lateMillis), inlet::afterOpening));
+                        Goal.freshness(topic, quorum, selected, sinceMillis, lateMillis), topicWriter::afterOpening));
     }
 
     /** Follows the progress toward a goal for the members that an {@link Ack} selects. */
