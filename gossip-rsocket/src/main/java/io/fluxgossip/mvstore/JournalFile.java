@@ -159,7 +159,7 @@ final class JournalFile implements AutoCloseable {
             if (store != null) {
                 store.closeImmediately();
             }
-            Damage.check(damaged, path);
+            CorruptionCheck.check(damaged, path);
             throw new StorageException(
                     "the journal " + path + " is damaged: " + damaged.getMessage()
                             + ". A node that starts with it keeps what can be read",

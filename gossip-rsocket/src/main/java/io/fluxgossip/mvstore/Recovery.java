@@ -112,13 +112,13 @@ final class Recovery {
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             // MVStore asserts what it reads, and allocates whatever length it finds.
             showHiddenChunks(path);
-            Damage.check(failure, path);
+            CorruptionCheck.check(failure, path);
         }
         try {
             Verification.checkLength(path);
             return openVerified();
         } catch (RuntimeException | AssertionError | OutOfMemoryError damaged) {
-            Damage.check(damaged, path);
+            CorruptionCheck.check(damaged, path);
             return setAside(damaged);
         }
     }
@@ -167,7 +167,7 @@ final class Recovery {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getCurrentVersion) == version;
         } catch (RuntimeException | AssertionError | OutOfMemoryError misled) {
-            Damage.check(misled, path);
+            CorruptionCheck.check(misled, path);
             return false;
         }
     }
@@ -179,7 +179,7 @@ final class Recovery {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getStoreHeader);
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
-            Damage.check(failure, path);
+            CorruptionCheck.check(failure, path);
             return Map.of();
         }
     }
@@ -242,7 +242,7 @@ final class Recovery {
                 found.hide(version, written);
                 return read(openNewest(path), this::verify);
             } catch (RuntimeException | AssertionError | OutOfMemoryError incomplete) {
-                Damage.check(incomplete, path);
+                CorruptionCheck.check(incomplete, path);
                 if (first == null) {
                     first = incomplete;
                 }
@@ -300,7 +300,7 @@ final class Recovery {
                 copyIntactRecords(from, generation, to);
             }
         } catch (RuntimeException | AssertionError | OutOfMemoryError unreadable) {
-            Damage.checkHeap(unreadable, path);
+            CorruptionCheck.checkHeap(unreadable, path);
             LOG.debug("the rest of {} cannot be read", path, unreadable);
         } finally {
             if (from != null) {
@@ -321,7 +321,7 @@ final class Recovery {
                 }
             }
         } catch (RuntimeException | AssertionError | OutOfMemoryError unreadable) {
-            Damage.checkHeap(unreadable, path);
+            CorruptionCheck.checkHeap(unreadable, path);
             LOG.debug("the rest of {} cannot be read", generation, unreadable);
         }
     }

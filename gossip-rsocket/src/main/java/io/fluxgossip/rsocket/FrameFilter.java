@@ -122,7 +122,7 @@ final class FrameFilter extends ChannelInboundHandlerAdapter {
             frame.release();
         } else if (head.isNotice() && peer.isEstablished()) {
             try {
-                peer.receiveNotice(frame.skipBytes(FrameCutter.LENGTH_BYTES + FrameHead.HEAD_BYTES));
+                peer.receiveNotice(frame.skipBytes(FrameDecoder.LENGTH_BYTES + FrameHead.HEAD_BYTES));
             } finally {
                 frame.release();
             }
@@ -249,7 +249,7 @@ final class FrameFilter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof FrameCutter.TlsExpectedException) {
+        if (cause instanceof FrameDecoder.TlsExpectedException) {
             peer.refuse(String.valueOf(cause.getMessage()));
         } else if (cause instanceof TooLongFrameException) {
             peer.expel(String.valueOf(cause.getMessage()));

@@ -60,8 +60,8 @@ record FrameHead(@Nullable Kind kind, int type, int stream, int flags, int bodyB
      * @param frame begins with its length prefix
      */
     static FrameHead of(ByteBuf frame) {
-        int headerIndex = frame.readerIndex() + FrameCutter.LENGTH_BYTES;
-        int bodyBytes = frame.readableBytes() - FrameCutter.LENGTH_BYTES - HEAD_BYTES;
+        int headerIndex = frame.readerIndex() + FrameDecoder.LENGTH_BYTES;
+        int bodyBytes = frame.readableBytes() - FrameDecoder.LENGTH_BYTES - HEAD_BYTES;
         if (bodyBytes < 0) {
             return new FrameHead(null, 0, 0, 0, bodyBytes);
         }

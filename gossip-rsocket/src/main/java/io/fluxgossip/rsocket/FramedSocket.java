@@ -79,12 +79,12 @@ final class FramedSocket implements DuplexConnection {
     private ByteBuf withLengthPrefix(ByteBuf frame) {
         int bytes = frame.readableBytes();
         if (bytes <= MAX_COPIED_BYTES) {
-            ByteBuf copy = alloc().buffer(FrameCutter.LENGTH_BYTES + bytes);
+            ByteBuf copy = alloc().buffer(FrameDecoder.LENGTH_BYTES + bytes);
             frame.readBytes(copy.writeMedium(bytes), bytes);
             frame.release();
             return copy;
         }
-        ByteBuf length = alloc().buffer(FrameCutter.LENGTH_BYTES).writeMedium(bytes);
+        ByteBuf length = alloc().buffer(FrameDecoder.LENGTH_BYTES).writeMedium(bytes);
         return alloc().compositeBuffer(2).addComponents(true, length, frame);
     }
 

@@ -36,7 +36,7 @@ import reactor.util.Loggers;
  * request-stream. It also creates and connects the handlers of the socket:
  *
  * <pre>
- * incoming: socket, TLS, FrameCutter, FrameFilter, RSocket, Responder, node
+ * incoming: socket, TLS, FrameDecoder, FrameFilter, RSocket, Responder, node
  * outgoing: node, WriteReadiness, PayloadCodec, RSocket, FramedSocket, TLS, socket
  * </pre>
  *
@@ -107,7 +107,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         this.rateLimit = rateLimit;
         this.requestLimiter = new RequestLimiter(spec, traffic::refused, this::expel);
         this.frameFilter = context.newFrameFilter(this);
-        socket.addHandlerLast(FrameCutter.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
+        socket.addHandlerLast(FrameDecoder.of(socket.channel(), frameFilter::maxFrameBytes, this::onPartReceived))
                 .addHandlerLast(frameFilter)
                 .addHandlerLast(writeReadiness);
         this.framed = new FramedSocket(

@@ -44,7 +44,7 @@ import reactor.util.Loggers;
  * the topics as beans. If the application has a {@link GossipNode} bean, that node is used.
  */
 @AutoConfiguration(after = SslAutoConfiguration.class, before = ApplicationAvailabilityAutoConfiguration.class)
-@Conditional(NodeIsNeeded.class)
+@Conditional(OnNodeRequiredCondition.class)
 @Import({MisspeltSettings.class, GossipLifecycleAutoConfiguration.class})
 @EnableConfigurationProperties({GossipProperties.class, NodeProperties.class, TopicProperties.class})
 public final class GossipAutoConfiguration {

@@ -36,7 +36,7 @@ final class GossipLifecycleAutoConfiguration {
 
     /** Static, since it runs before there are other beans. */
     @Bean
-    static Leaving gossipLeave(ConfigurableListableBeanFactory beans) {
-        return new Leaving(beans);
+    static LeavePostProcessor gossipLeave(ConfigurableListableBeanFactory beans) {
+        return new LeavePostProcessor(beans);
     }
 }

@@ -24,7 +24,7 @@ public final class FrameFuzzer implements FrameFilter.Peer {
         FrameFilter filter = new FrameFilter(
                 RSocketSpec.DEFAULT, new MemoryBudget(List.of(), RSocketSpec.DEFAULT), new FrameFuzzer(input[0]));
         EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline().addLast(FrameCutter.of(channel, filter::maxFrameBytes, () -> {}), filter);
+        channel.pipeline().addLast(FrameDecoder.of(channel, filter::maxFrameBytes, () -> {}), filter);
         List<ByteBuf> reads = new ArrayList<>();
         int step = 1 + 4 * Byte.toUnsignedInt(input[1]);
         for (int from = 2; from < input.length; from += step) {

@@ -12,14 +12,14 @@ import org.springframework.util.ClassUtils;
  * so the cache has to remember its call.
  *
  * @param isUpdate whether a put without a read before it is that of {@code @CachePut}, and evicts on other instances
- * @param deferred collects what {@link Repetitions} repeats; null if it has nothing to do for this call
+ * @param deferred collects what {@link PostTransactionEvictions} repeats; null if it has nothing to do for this call
  */
 record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
 
     static final boolean HAS_SPRING_TX = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronization", CacheCall.class.getClassLoader());
 
-    /** Set by {@link CacheCalls}; null outside of a method that evicts or updates. */
+    /** Set by {@link CacheAdvicePostProcessor}; null outside of a method that evicts or updates. */
     static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
 
     static final CacheCall NONE = new CacheCall(false, null);

@@ -58,8 +58,9 @@ public final class GossipCacheAutoConfiguration {
 
     /** Applies to the caches of any {@link GossipCacheManager}. Static, since it runs before there are other beans. */
     @Bean
-    static CacheCalls gossipCacheCalls(ListableBeanFactory beans, Environment environment) {
-        return new CacheCalls(beans, environment.getProperty("fluxgossip.evict-on-cache-put", Boolean.class, true));
+    static CacheAdvicePostProcessor gossipCacheCalls(ListableBeanFactory beans, Environment environment) {
+        return new CacheAdvicePostProcessor(
+                beans, environment.getProperty("fluxgossip.evict-on-cache-put", Boolean.class, true));
     }
 
     /** A bean method cannot name the type by which Spring Boot finds the provider, since each version has another. */

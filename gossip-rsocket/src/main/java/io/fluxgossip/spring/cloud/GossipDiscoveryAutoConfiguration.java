@@ -63,8 +63,8 @@ public final class GossipDiscoveryAutoConfiguration {
     }
 
     @Bean
-    Heartbeats gossipHeartbeats(Services services, ApplicationEventPublisher events) {
-        return new Heartbeats(services, events);
+    HeartbeatEventPublisher gossipHeartbeats(Services services, ApplicationEventPublisher events) {
+        return new HeartbeatEventPublisher(services, events);
     }
 
     /** Where there is a web server. */

@@ -30,8 +30,8 @@ class SimulatedNode {
 
     /** Logs a hint for callers that wait without progress. */
     @Bean
-    StandingTime gossipStandingTime(SimulatedCluster cluster) {
-        return new StandingTime(cluster);
+    PausedTimeWarning gossipStandingTime(SimulatedCluster cluster) {
+        return new PausedTimeWarning(cluster);
     }
 
     /** Returns the node of the application. It has no destroy method, since the cluster closes it. */

@@ -7,7 +7,7 @@ import org.springframework.test.context.TestExecutionListener;
 import org.springframework.util.ClassUtils;
 
 /** Heals the network before each class with {@link GossipTest}, since an earlier one may have used the same cluster. */
-final class HealedNetwork implements TestExecutionListener {
+final class NetworkResetListener implements TestExecutionListener {
 
     @Override
     public void beforeTestClass(TestContext test) {

@@ -11,11 +11,11 @@ import reactor.core.scheduler.Schedulers;
  * Lets a node leave before the context closes it, which is when all beans that use it have ended: they can write until
  * then. A node that the context does not close is left alone.
  */
-final class Leaving implements DestructionAwareBeanPostProcessor {
+final class LeavePostProcessor implements DestructionAwareBeanPostProcessor {
 
     private final ConfigurableListableBeanFactory beans;
 
-    Leaving(ConfigurableListableBeanFactory beans) {
+    LeavePostProcessor(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 

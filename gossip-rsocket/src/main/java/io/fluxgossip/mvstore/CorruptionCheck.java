@@ -14,12 +14,12 @@ import org.h2.mvstore.MVStoreException;
  * Distinguishes a damaged journal from one that cannot be read at the moment. MVStore reports both as read errors, but
  * a lock, a lack of file descriptors or a failing disk do not prove that the file is damaged.
  */
-final class Damage {
+final class CorruptionCheck {
 
     /** Free heap in which every allocation for an intact page would have succeeded. */
     private static final long AMPLE_HEAP_BYTES = 64 << 20;
 
-    private Damage() {}
+    private CorruptionCheck() {}
 
     /**
      * Returns if the content of the file is damaged.

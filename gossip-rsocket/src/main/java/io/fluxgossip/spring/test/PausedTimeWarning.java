@@ -10,7 +10,7 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /** Logs a hint if the time of a simulated cluster does not advance for a long time. */
-final class StandingTime implements DisposableBean {
+final class PausedTimeWarning implements DisposableBean {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -18,7 +18,7 @@ final class StandingTime implements DisposableBean {
 
     private final Disposable watching;
 
-    StandingTime(SimulatedCluster cluster) {
+    PausedTimeWarning(SimulatedCluster cluster) {
         watching = Flux.interval(HINT_AFTER)
                 .onBackpressureDrop()
                 .map(tick -> cluster.time())

@@ -21,7 +21,7 @@ import java.util.function.IntSupplier;
  * <p>Frames are not copied, except to join one that has arrived in several reads. Small reads are copied into one
  * buffer, so that a peer that sends single bytes does not fill the memory with buffers.
  */
-final class FrameCutter extends LengthFieldBasedFrameDecoder {
+final class FrameDecoder extends LengthFieldBasedFrameDecoder {
 
     /** Largest buffer for one read from the socket; it has room for several frames of the maximum size. */
     private static final int MAX_READ_BUFFER_BYTES = 256 << 10;
@@ -45,11 +45,11 @@ final class FrameCutter extends LengthFieldBasedFrameDecoder {
     /** Whether bytes have reached this handler during the current reads from the socket. */
     private boolean hasRead;
 
-    private FrameCutter(IntSupplier maxFrameBytes, Runnable onPart) {
+    private FrameDecoder(IntSupplier maxFrameBytes, Runnable onPart) {
         super(Integer.MAX_VALUE, 0, LENGTH_BYTES, 0, 0);
         this.onPart = onPart;
         this.maxFrameBytes = maxFrameBytes;
-        setCumulator(FrameCutter::append);
+        setCumulator(FrameDecoder::append);
     }
 
     /**
@@ -58,11 +58,11 @@ final class FrameCutter extends LengthFieldBasedFrameDecoder {
      * @param maxFrameBytes returns the current limit, which is lower until the peer has introduced itself
      * @param onPart runs when the bytes that have arrived end within a frame, or within a record of TLS
      */
-    static FrameCutter of(Channel channel, IntSupplier maxFrameBytes, Runnable onPart) {
+    static FrameDecoder of(Channel channel, IntSupplier maxFrameBytes, Runnable onPart) {
         channel.config()
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(
                         MIN_READ_BUFFER_BYTES, INITIAL_READ_BUFFER_BYTES, MAX_READ_BUFFER_BYTES));
-        return new FrameCutter(maxFrameBytes, onPart);
+        return new FrameDecoder(maxFrameBytes, onPart);
     }
 
     @Override

@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
  * Repeats the evictions of a method after a transaction that its cache cannot see. A reactive one is in the context of
  * the subscriber, and one of the method itself may begin after an eviction with {@code beforeInvocation}.
  */
-final class Repetitions {
+final class PostTransactionEvictions {
 
     /** Whether the method itself may begin and end a transaction, if that advice is within the one for caches. */
     private final SingletonSupplier<Boolean> hasManager;
@@ -29,7 +29,7 @@ final class Repetitions {
     private final TransactionAttributeSource annotations =
             new AnnotationTransactionAttributeSource(/* publicMethodsOnly= */ false);
 
-    Repetitions(ListableBeanFactory beans) {
+    PostTransactionEvictions(ListableBeanFactory beans) {
         hasManager = SingletonSupplier.of(() -> beans.getBeanNamesForType(ReactiveTransactionManager.class).length > 0);
     }
 

@@ -29,16 +29,16 @@ import reactor.core.publisher.Mono;
  * its own could not be next to that advice in each order: a reactive transaction between the two delays the rest of the
  * call until the subscription.
  */
-final class CacheCalls implements BeanPostProcessor, PriorityOrdered {
+final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrdered {
 
     private static final Set<Class<?>> REACTIVE_TYPES = Set.of(Mono.class, Flux.class, Publisher.class);
 
     private final boolean evictsOnPut;
-    private final @Nullable Repetitions repetitions;
+    private final @Nullable PostTransactionEvictions postTransaction;
 
-    CacheCalls(ListableBeanFactory beans, boolean evictsOnPut) {
+    CacheAdvicePostProcessor(ListableBeanFactory beans, boolean evictsOnPut) {
         this.evictsOnPut = evictsOnPut;
-        this.repetitions = CacheCall.HAS_SPRING_TX ? new Repetitions(beans) : null;
+        this.postTransaction = CacheCall.HAS_SPRING_TX ? new PostTransactionEvictions(beans) : null;
     }
 
     /** Before Spring's creator of proxies, which fetches the advisors. */
@@ -66,20 +66,20 @@ final class CacheCalls implements BeanPostProcessor, PriorityOrdered {
         }
         boolean isUpdate = evictsOnPut && operations.stream().anyMatch(CachePutOperation.class::isInstance);
         boolean isReactive = REACTIVE_TYPES.contains(method.getReturnType());
-        boolean mayEvictTooEarly = repetitions != null
+        boolean mayEvictTooEarly = postTransaction != null
                 && operations.stream()
                         .anyMatch(one -> one instanceof CacheEvictOperation evict && evict.isBeforeInvocation())
-                && repetitions.isTransactional(method, type);
+                && postTransaction.isTransactional(method, type);
         CacheCall outer = CacheCall.current();
         Queue<CacheCall.Repetition> evictions = new ConcurrentLinkedQueue<>();
         CacheCall.CURRENT.set(new CacheCall(isUpdate, isReactive || mayEvictTooEarly ? evictions : outer.deferred()));
         try {
             Object result = advice.invoke(call);
-            return isReactive && repetitions != null ? repetitions.repeating(evictions, result) : result;
+            return isReactive && postTransaction != null ? postTransaction.repeating(evictions, result) : result;
         } finally {
             CacheCall.CURRENT.set(outer.equals(CacheCall.NONE) ? null : outer);
             if (mayEvictTooEarly && !isReactive) {
-                Repetitions.repeat(evictions, /* wasWithin= */ false);
+                PostTransactionEvictions.repeat(evictions, /* wasWithin= */ false);
             }
         }
     }

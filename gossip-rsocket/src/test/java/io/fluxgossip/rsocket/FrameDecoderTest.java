@@ -15,16 +15,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that bytes from a socket are split into frames regardless of how they arrive, with bounded memory. */
-class FrameCutterTest {
+class FrameDecoderTest {
 
     private static final int LENGTH_BYTES = 3;
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
-    FrameCutterTest() {
+    FrameDecoderTest() {
         channel.config().setAllocator(allocator);
-        channel.pipeline().addLast(FrameCutter.of(channel, () -> FrameFilter.MAX_FRAME_BYTES, () -> {}));
+        channel.pipeline().addLast(FrameDecoder.of(channel, () -> FrameFilter.MAX_FRAME_BYTES, () -> {}));
     }
 
     private static byte[] content(Random random, int maxBytes) {
@@ -91,7 +91,7 @@ class FrameCutterTest {
     void onlyBytesThatEndWithinAFrameAreReportedAsAPart() {
         AtomicInteger parts = new AtomicInteger();
         EmbeddedChannel socket = new EmbeddedChannel();
-        socket.pipeline().addLast(FrameCutter.of(socket, () -> 100, parts::incrementAndGet));
+        socket.pipeline().addLast(FrameDecoder.of(socket, () -> 100, parts::incrementAndGet));
 
         socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {0, 0, 2, 7}));
         socket.writeInbound(Unpooled.wrappedBuffer(new byte[] {7}));

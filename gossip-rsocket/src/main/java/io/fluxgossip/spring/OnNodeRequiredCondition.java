@@ -18,10 +18,10 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /** Matches if the application has a topic bean, or has switched on a feature that opens a topic of its own. */
-final class NodeIsNeeded extends AnyNestedCondition {
+final class OnNodeRequiredCondition extends AnyNestedCondition {
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    NodeIsNeeded() {
+    OnNodeRequiredCondition() {
         super(ConfigurationPhase.REGISTER_BEAN);
     }
 

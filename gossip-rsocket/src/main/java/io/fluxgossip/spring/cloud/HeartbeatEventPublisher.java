@@ -16,7 +16,7 @@ import reactor.util.Loggers;
  * Publishes a {@link HeartbeatEvent} when the instances of a service have changed. Spring Cloud Gateway reads the
  * services again only then.
  */
-final class Heartbeats implements SmartLifecycle, TopicBackedBean {
+final class HeartbeatEventPublisher implements SmartLifecycle, TopicBackedBean {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
@@ -25,7 +25,7 @@ final class Heartbeats implements SmartLifecycle, TopicBackedBean {
     private volatile Disposable watching = Disposables.disposed();
     private volatile boolean hasPublished;
 
-    Heartbeats(Services services, ApplicationEventPublisher events) {
+    HeartbeatEventPublisher(Services services, ApplicationEventPublisher events) {
         this.services = services;
         this.events = events;
     }
