@@ -13,6 +13,7 @@ import io.fluxgossip.protocol.context.WaitStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import reactor.core.Disposable;
@@ -35,18 +36,30 @@ public final class ReadyGate {
      */
     private static final long ASK_ANYWAY_MILLIS = 60_000;
 
+    private enum State {
+        CLOSED,
+        OPEN,
+        FAILED
+    }
+
     private final Loop loop;
     private final GossipCore core;
     private final String topic;
     private final Supplier<Health> health;
 
+    private final AtomicReference<State> state = new AtomicReference<>(State.CLOSED);
+
+    /** Passes the end of {@link State#CLOSED}, with the reason of a failure, to the callers that wait for it. */
     private final OneTimeSignal opened = new OneTimeSignal();
+
+    /** Whether a caller has waited, so that the members have been asked. */
     private final AtomicBoolean isAwaited = new AtomicBoolean();
-    private final AtomicBoolean delaysWrites = new AtomicBoolean(true);
-    private final Disposable.Swap readiness = Disposables.swap();
+
+    /** Starts the writes that have waited in their order, which new ones must not overtake when the gate has opened. */
     private final OrderedGate writes;
+
     private final WaitingCalls.Account waitingWrites;
-    private volatile boolean isOpen;
+    private final Disposable.Swap readiness = Disposables.swap();
 
     public ReadyGate(Loop loop, GossipCore core, String topic, Supplier<Health> health) {
         this.loop = loop;
@@ -73,38 +86,35 @@ public final class ReadyGate {
                 .subscribe(
                         isReady -> {
                             onReady.run();
-                            isOpen = true;
-                            releaseWrites();
+                            if (state.getAndSet(State.OPEN) == State.CLOSED) {
+                                writes.open();
+                            }
                             opened.complete();
                         },
                         this::fail));
     }
 
     public boolean isOpen() {
-        return isOpen;
+        return state.get() == State.OPEN;
     }
 
     /** Fails all waiting and future callers with this error. Has no effect if the gate is open. */
     public void fail(Throwable reason) {
         readiness.dispose();
         opened.fail(reason);
-        releaseWrites();
-    }
-
-    private void releaseWrites() {
-        if (delaysWrites.getAndSet(false)) {
+        if (state.compareAndSet(State.CLOSED, State.FAILED)) {
             writes.open();
         }
     }
 
     /** Whether a caller waits in vain. Without a caller, the gate may be closed only because no member was asked. */
     public boolean isKeepingCallers() {
-        return !isOpen && isAwaited.get();
+        return !isOpen() && isAwaited.get();
     }
 
     /** Asks the members at once, as for a waiting caller. */
     public void queryMembersUnlessOpen() {
-        if (!isOpen && !isAwaited.getAndSet(true)) {
+        if (!isOpen() && !isAwaited.getAndSet(true)) {
             loop.submitInput(now -> core.hurry(now, topic));
         }
     }
@@ -126,26 +136,26 @@ public final class ReadyGate {
             queryMembersUnlessOpen();
             Thread caller = Thread.currentThread();
             loop.advanceVirtualTimeUntil(() -> !writes.delays(caller), MAX_WAIT);
-            if (isOpen && !writes.delays(caller)) {
+            if (isOpen() && !writes.delays(caller)) {
                 return write;
             }
             return writes.inTurn(
-                    caller, Mono.defer(() -> isOpen ? write : opened.asMono().then(write)), this::limitWait);
+                    caller, Mono.defer(() -> isOpen() ? write : opened.asMono().then(write)), this::limitWait);
         });
     }
 
     /** Completes when the writes that wait at the subscription have been started; at once if the topic is not ready. */
     public Mono<Void> whenWritesStarted() {
-        return Mono.defer(() -> isOpen ? writes.whenPassed() : Mono.empty());
+        return Mono.defer(() -> isOpen() ? writes.whenPassed() : Mono.empty());
     }
 
     private Mono<Void> limitWait(Mono<Void> turn) {
         Mono<Long> stillNotReady =
-                Mono.delay(MAX_WAIT, loop.timers()).flatMap(due -> isOpen ? Mono.never() : Mono.just(due));
+                Mono.delay(MAX_WAIT, loop.timers()).flatMap(due -> isOpen() ? Mono.never() : Mono.just(due));
         return waitingWrites.withPermits(
                 turn.timeout(stillNotReady, Mono.error(this::notReadyError)),
                 WaitingCalls.permitsFor(0),
-                () -> isOpen && loop.mayBlock());
+                () -> isOpen() && loop.mayBlock());
     }
 
     private NotReadyException notReadyError() {

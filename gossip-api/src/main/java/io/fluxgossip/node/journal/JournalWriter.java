@@ -82,6 +82,22 @@ public final class JournalWriter {
         }
     }
 
+    /** The progress of a copy of all entries, which replaces the older generations when it is complete. */
+    private sealed interface Copy {
+
+        /** The stored generations contain the whole topic, and only changes are added. */
+        record None() implements Copy {}
+
+        /** The cursor of changes is new, after an opening or a failure, so its first batch is the copy. */
+        record InFirstBatch() implements Copy {}
+
+        /** A second cursor copies the entries into the generation before that of the changes. */
+        record Rewriting(Generation generation, JournalCursor cursor) implements Copy {}
+
+        /** That cursor has ended. The next batch of changes adds the keys that have escaped it. */
+        record Rewritten(Generation generation) implements Copy {}
+    }
+
     private final Loop loop;
     private final GossipCore core;
     private final WatchedJournal journal;
@@ -101,19 +117,12 @@ public final class JournalWriter {
     /** Creates the pieces with the changes that the journal lacks. */
     private JournalCursor changeCursor;
 
-    /** Creates the pieces of a rewrite; null unless a rewrite is in progress. */
-    private @Nullable JournalCursor rewriteCursor;
-
     /** The generation that receives the changes. */
     private Generation changes = new Generation(0);
 
-    /**
-     * The generation that is receiving all entries, and replaces the older ones after that; null if there is none. It
-     * is {@link #changes} for a new cursor, and the one before in a rewrite.
-     */
-    private @Nullable Generation copy = changes;
+    private Copy copy = new Copy.InFirstBatch();
 
-    /** The size of all other generations. */
+    /** The size of the generations other than those of the changes and of a rewrite. */
     private long otherBytes;
 
     /** False if the journal could not be read completely, so that it may hold entries that the replica lacks. */
@@ -194,7 +203,7 @@ public final class JournalWriter {
         changes = new Generation(restored.generation());
         changes.bytes = restored.bytes();
         changes.hasAnnouncement = restored.hasIdleRecords();
-        copy = null;
+        copy = new Copy.None();
         mayDelete = restored.isWhole();
         lastAppendMillis -= Math.max(0, loop.clockMillis() - restored.writtenMillis());
         changeCursor.markAllStored();
@@ -208,7 +217,7 @@ public final class JournalWriter {
     public void startAfter(FinalState previous, @Nullable JournalContent restored) {
         assert loop.isWithin();
         changes = new Generation(previous.generation + 1);
-        copy = changes;
+        copy = new Copy.InFirstBatch();
         otherBytes = previous.bytes;
         mayDelete = previous.mayDelete && (restored == null || restored.isWhole());
         phase = Phase.AWAITING_PREVIOUS_WRITER;
@@ -279,7 +288,23 @@ public final class JournalWriter {
     }
 
     private long journalBytes() {
-        return otherBytes + changes.bytes + (copy == null || copy.equals(changes) ? 0 : copy.bytes);
+        Generation rewrite = generationOfRewrite();
+        return otherBytes + changes.bytes + (rewrite == null ? 0 : rewrite.bytes);
+    }
+
+    private @Nullable Generation generationOfRewrite() {
+        if (copy instanceof Copy.Rewriting rewriting) {
+            return rewriting.generation;
+        }
+        return copy instanceof Copy.Rewritten rewritten ? rewritten.generation : null;
+    }
+
+    /** Returns the generation of the copy that the end of the current batch completes; null if there is none. */
+    private @Nullable Generation copyCompletedByBatch() {
+        if (copy instanceof Copy.Rewritten rewritten) {
+            return rewritten.generation;
+        }
+        return copy instanceof Copy.InFirstBatch ? changes : null;
     }
 
     /** Returns a new cursor that reads the whole replica, from which a closed topic can be opened again. */
@@ -294,8 +319,8 @@ public final class JournalWriter {
      */
     private boolean needsBackpressure() {
         boolean isLagging = lagMillis() > MAX_LAG_INTERVALS * fsync.interval().toMillis();
-        boolean isRewriteTooSlow =
-                copy != null && !copy.equals(changes) && policy.isOutrunBy(copy.bytes + changes.bytes);
+        Generation rewrite = generationOfRewrite();
+        boolean isRewriteTooSlow = rewrite != null && policy.isOutrunBy(rewrite.bytes + changes.bytes);
         boolean mayDelayWrites = failure == null && !fsync.isEachWrite();
         return mayDelayWrites && (isLagging || isRewriteTooSlow);
     }
@@ -307,7 +332,7 @@ public final class JournalWriter {
 
     /** Returns whether a batch is needed, if only an empty one. */
     private boolean hasPendingWork() {
-        return copy != null
+        return !(copy instanceof Copy.None)
                 || failure != null
                 || isIdleRecordDue()
                 || !nextBatchWaiters.isEmpty()
@@ -322,7 +347,6 @@ public final class JournalWriter {
 
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
     private void writeChanges() {
-
         nextWriteMillis = loop.now() + fsync.interval().toMillis();
         Fingerprint fingerprint = replica.fingerprint();
         State piece = changeCursor.next(loop.now());
@@ -399,8 +423,9 @@ public final class JournalWriter {
             behindSinceMillis = 0;
             failure = null;
             reportHealth();
-            if (copy != null && rewriteCursor == null) {
-                replaceOlderGenerations(copy);
+            Generation complete = copyCompletedByBatch();
+            if (complete != null) {
+                replaceOlderGenerations(complete);
             }
         } else {
             nextWriteMillis = 0;
@@ -419,7 +444,7 @@ public final class JournalWriter {
      * each piece of changes, so that the two kinds alternate.
      */
     private void advanceRewrite() {
-        if (copy == null && mayDelete && undeletedBefore == null) {
+        if (copy instanceof Copy.None && mayDelete && undeletedBefore == null) {
             policy.onAppended(journalBytes(), loop.now());
         } else {
             policy.returnLoan();
@@ -427,16 +452,15 @@ public final class JournalWriter {
         if (policy.isDue(loop.now())) {
             policy.returnLoan();
             otherBytes = journalBytes();
-            copy = new Generation(changes.number + 1);
+            copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
             changes = new Generation(changes.number + 2);
-            rewriteCursor = changeCursor.newCursorFromStart();
         }
-        if (copy != null && rewriteCursor != null) {
-            State piece = rewriteCursor.next(loop.now());
-            append(copy, piece, () -> {
+        if (copy instanceof Copy.Rewriting rewriting) {
+            State piece = rewriting.cursor.next(loop.now());
+            append(rewriting.generation, piece, () -> {
                 nextWriteMillis = 0;
                 if (piece.last()) {
-                    rewriteCursor = null;
+                    copy = new Copy.Rewritten(rewriting.generation);
                 }
                 writeIfDue();
             });
@@ -446,7 +470,7 @@ public final class JournalWriter {
     /** Deletes the generations before a copy, which together with the later ones contains the whole topic. */
     private void replaceOlderGenerations(Generation complete) {
         policy.onCopyStored(complete.bytes, complete.equals(changes) ? 0 : changes.bytes);
-        copy = null;
+        copy = new Copy.None();
         if (mayDelete) {
             otherBytes = complete.equals(changes) ? 0 : complete.bytes;
             deleteBefore(complete);
@@ -496,8 +520,7 @@ public final class JournalWriter {
     private void startOver(Throwable cause) {
         otherBytes = journalBytes();
         changes = new Generation(changes.number + 1);
-        copy = changes;
-        rewriteCursor = null;
+        copy = new Copy.InFirstBatch();
         writtenFingerprint = null;
         changeCursor = core.attachJournal(topic);
         nextWriteMillis = loop.now() + RETRY_MILLIS;
@@ -558,7 +581,7 @@ public final class JournalWriter {
         policy.returnLoan();
         gate.setClosed(false);
         List<MonoSink<Void>> waiters = removeAllWaiters();
-        Generation replacing = rewriteCursor == null && mayDelete && otherBytes > 0 ? copy : null;
+        Generation replacing = mayDelete && otherBytes > 0 ? copyCompletedByBatch() : null;
         Sinks.Empty<Void> stored = Sinks.empty();
         previousWriterDone
                 .then(pendingAppend)
