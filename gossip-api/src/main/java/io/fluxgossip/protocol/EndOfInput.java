@@ -44,6 +44,7 @@ final class EndOfInput {
                 }
             }
         }
+        parts.membership.quorumMembers().onInputEnded();
         return parts.context.takeEffects();
     }
 

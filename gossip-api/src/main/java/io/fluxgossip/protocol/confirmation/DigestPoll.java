@@ -250,7 +250,7 @@ final class DigestPoll extends Poll {
             if (context.nowMillis() >= terms.sinceMillis() + terms.lateMillis()) {
                 transfer.compare(member, topic);
             } else if (!isAskedByOtherPoll(member, proof)) {
-                transfer.look(member, topic);
+                transfer.fetchDigest(member, topic);
             }
             proof.askedMillis = context.nowMillis();
             proof.questions++;

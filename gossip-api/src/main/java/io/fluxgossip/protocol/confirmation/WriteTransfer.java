@@ -25,7 +25,7 @@ public interface WriteTransfer {
     void compare(NodeId peer, OpenTopic topic);
 
     /** Like {@link #compare}, but no entries are transferred because of the answer. */
-    void look(NodeId peer, OpenTopic topic);
+    void fetchDigest(NodeId peer, OpenTopic topic);
 
     /** Requests a write from its origin if the topic does not push, instead of leaving it to the next exchanges. */
     void fetchFromOrigin(OpenTopic topic, Version version);

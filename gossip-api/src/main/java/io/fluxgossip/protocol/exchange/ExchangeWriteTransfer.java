@@ -137,8 +137,8 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
     }
 
     @Override
-    public void look(NodeId peer, OpenTopic topic) {
-        syncs.with(peer).waiting().wantLook(topic.name());
+    public void fetchDigest(NodeId peer, OpenTopic topic) {
+        syncs.with(peer).waiting().wantDigestOnly(topic.name());
     }
 
     @Override

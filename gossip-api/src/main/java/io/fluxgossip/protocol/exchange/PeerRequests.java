@@ -4,6 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.FollowUp;
+import io.fluxgossip.protocol.context.SparseMap;
 import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.link.HistoryId;
@@ -13,6 +14,7 @@ import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,16 +37,21 @@ import java.util.stream.Collectors;
  */
 final class PeerRequests {
 
+    /** The reason for which a call wants the peer's digest. */
+    private enum Purpose {
+        /** The differences are transferred. */
+        TRANSFER,
+        /** The differences are left to pushes and regular exchanges. */
+        DIGEST_ONLY
+    }
+
     private final PeerSync sync;
     private final SyncParts parts;
     private final Set<HistoryId> missing = new SparseSet<>();
-    private final Set<String> wantedDigests = new SparseSet<>();
+    private final Map<String, Purpose> wantedDigests = new SparseMap<>();
 
-    /** Those of {@link #wantedDigests} from which no transfer is to follow. */
-    private final Set<String> wantedLooks = new SparseSet<>();
-
-    /** The topics of the exchange in progress that are only looked at. */
-    private Set<String> looks = Set.of();
+    /** The topics that the exchange in progress asks about for {@link Purpose#DIGEST_ONLY}. */
+    private Set<String> digestOnlyTopics = Set.of();
 
     private final DueTopics dueTopics = new DueTopics();
     private final Set<String> visiting = new SparseSet<>();
@@ -70,16 +77,15 @@ final class PeerRequests {
 
     /** Asks for the peer's digest of a topic at the end of this input, together with other topics. */
     void wantDigest(String topic) {
-        wantedDigests.add(topic);
-        wantedLooks.remove(topic);
+        wantedDigests.put(topic, Purpose.TRANSFER);
         parts.context().defer(FollowUp.FETCHES);
     }
 
     /** Like {@link #wantDigest}, but what differs is left to pushes and regular exchanges. */
-    void wantLook(String topic) {
-        if (!wantedDigests.contains(topic)) {
-            wantDigest(topic);
-            wantedLooks.add(topic);
+    void wantDigestOnly(String topic) {
+        if (!wantedDigests.containsKey(topic)) {
+            wantedDigests.put(topic, Purpose.DIGEST_ONLY);
+            parts.context().defer(FollowUp.FETCHES);
         }
     }
 
@@ -172,19 +178,19 @@ final class PeerRequests {
 
     private void requestDigests() {
         if (sync.isIdle() && !wantedDigests.isEmpty()) {
-            List<DigestRequest> all = wantedDigests.stream()
+            List<DigestRequest> all = wantedDigests.keySet().stream()
                     .map(topic -> parts.topics().get(topic).compareRequestForDigest())
                     .toList();
             sync.send(sync.firstThatFit(all), Summary.NONE);
             List<String> requested = requestedTopics();
-            looks = requested.stream()
-                    .filter(wantedLooks::contains)
+            digestOnlyTopics = requested.stream()
+                    .filter(topic -> wantedDigests.get(topic) == Purpose.DIGEST_ONLY)
                     .filter(topic -> !dueTopics.due().contains(topic))
                     .collect(Collectors.toSet());
             requested.forEach(wantedDigests::remove);
-            requested.forEach(wantedLooks::remove);
-            dueTopics.onRequested(
-                    requested.stream().filter(topic -> !looks.contains(topic)).toList());
+            dueTopics.onRequested(requested.stream()
+                    .filter(topic -> !digestOnlyTopics.contains(topic))
+                    .toList());
         }
     }
 
@@ -227,10 +233,10 @@ final class PeerRequests {
         return dueTopics.onAnswered();
     }
 
-    /** Removes and returns the topics that the exchange in progress only looks at. */
-    Set<String> takeLooks() {
-        Set<String> taken = looks;
-        looks = Set.of();
+    /** Removes and returns the topics of which the exchange in progress fetches only the digest. */
+    Set<String> takeDigestOnlyTopics() {
+        Set<String> taken = digestOnlyTopics;
+        digestOnlyTopics = Set.of();
         return taken;
     }
 
@@ -263,7 +269,6 @@ final class PeerRequests {
         dueTopics.forget(topic);
         visiting.remove(topic);
         wantedDigests.remove(topic);
-        wantedLooks.remove(topic);
         missing.removeIf(history -> history.topic().equals(topic));
     }
 }

@@ -310,9 +310,9 @@ public final class PeerSync implements Conversation {
         return extras == null ? Set.of() : extras.waiting.onAnswer();
     }
 
-    /** See {@link PeerRequests#takeLooks}. */
-    Set<String> takeLooks() {
-        return extras == null ? Set.of() : extras.waiting.takeLooks();
+    /** See {@link PeerRequests#takeDigestOnlyTopics}. */
+    Set<String> takeDigestOnlyTopics() {
+        return extras == null ? Set.of() : extras.waiting.takeDigestOnlyTopics();
     }
 
     /**
@@ -339,7 +339,7 @@ public final class PeerSync implements Conversation {
         parts.links().renewIfSilent(peer(), sentMillis);
         summaryBackoff.abandonRound();
         waiting().dueTopics().onUnanswered();
-        waiting().takeLooks();
+        waiting().takeDigestOnlyTopics();
         for (String topic : parts.sources().fetchedWithoutStream(this)) {
             waiting().dueTopics().add(topic);
             parts.sources().release(topic, this);

@@ -60,8 +60,12 @@ public final class QuorumMembers {
 
     /** Whether this node has joined and, at least once, has known as many members as its peers or been the first. */
     public boolean hasKnownAll() {
-        hasKnownAll = hasKnownAll || (hasJoined() && unknownCount() == 0);
-        return hasKnownAll;
+        return hasKnownAll || (hasJoined() && unknownCount() == 0);
+    }
+
+    /** Remembers that all members are known, if they are, so that later joins do not undo {@link #hasKnownAll()}. */
+    public void onInputEnded() {
+        hasKnownAll = hasKnownAll();
     }
 
     /** Returns the members that are alive or suspected. */
