@@ -24,7 +24,7 @@ final class Inflow {
     final long startMillis;
 
     final PushBacklog backlog = new PushBacklog();
-    final SlowSourceDetector.Standing standing;
+    final SourceTrials.OfSource trials;
 
     /** The last bulk of each topic. */
     private final Map<String, Reached> reached = new SparseMap<>();
@@ -42,7 +42,7 @@ final class Inflow {
     Inflow(PeerSync sync, long nowMillis) {
         this.sync = sync;
         startMillis = nowMillis;
-        standing = new SlowSourceDetector.Standing(nowMillis);
+        trials = new SourceTrials.OfSource(nowMillis);
         lastBulkMillis = nowMillis;
     }
 
@@ -74,7 +74,7 @@ final class Inflow {
         }
         isInMessage = false;
         hasPushed |= isPush;
-        standing.onBytes(bytes);
+        trials.onBytes(bytes);
     }
 
     /** Returns whether a push of a history that has had none yet may be arriving, or waiting behind other pushes. */
@@ -98,6 +98,6 @@ final class Inflow {
 
     /** Returns whether the peer counts as a source: it has not lost against a much faster one. */
     boolean isTrusted(long nowMillis) {
-        return !standing.isGivenUp(nowMillis);
+        return !trials.isGivenUp(nowMillis);
     }
 }
