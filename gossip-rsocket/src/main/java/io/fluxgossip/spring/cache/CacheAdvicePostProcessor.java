@@ -25,9 +25,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Surrounds Spring's advice for caches, to tell the caches which {@link CacheCall} they are fetched for. An advisor of
- * its own could not be next to that advice in each order: a reactive transaction between the two delays the rest of the
- * call until the subscription.
+ * Wraps Spring's advice for caches, so that a cache knows the method that uses it. Spring passes a cache only keys and
+ * values, but a put of {@code @CachePut} has to evict on other instances, and an eviction has to be repeated after the
+ * method's transaction.
+ *
+ * <p>An advisor of its own could not be next to that advice in each order: a reactive transaction between the two
+ * delays the rest of the call until the subscription.
  */
 final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrdered {
 
@@ -65,22 +68,25 @@ final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrder
             return advice.invoke(call);
         }
         boolean isUpdate = evictsOnPut && operations.stream().anyMatch(CachePutOperation.class::isInstance);
-        boolean isReactive = REACTIVE_TYPES.contains(method.getReturnType());
-        boolean mayEvictTooEarly = postTransaction != null
-                && operations.stream()
-                        .anyMatch(one -> one instanceof CacheEvictOperation evict && evict.isBeforeInvocation())
-                && postTransaction.isTransactional(method, type);
-        CacheCall outer = CacheCall.current();
         Queue<CacheCall.Repetition> evictions = new ConcurrentLinkedQueue<>();
-        CacheCall.CURRENT.set(new CacheCall(isUpdate, isReactive || mayEvictTooEarly ? evictions : outer.deferred()));
-        try {
-            Object result = advice.invoke(call);
-            return isReactive && postTransaction != null ? postTransaction.repeating(evictions, result) : result;
-        } finally {
-            CacheCall.CURRENT.set(outer.equals(CacheCall.NONE) ? null : outer);
-            if (mayEvictTooEarly && !isReactive) {
+        if (REACTIVE_TYPES.contains(method.getReturnType())) {
+            Object result = new CacheCall(isUpdate, evictions).invoke(advice, call);
+            return postTransaction == null ? result : postTransaction.repeating(evictions, result);
+        }
+        if (evictsBeforeItsTransaction(operations, method, type)) {
+            try {
+                return new CacheCall(isUpdate, evictions).invoke(advice, call);
+            } finally {
                 PostTransactionEvictions.repeat(evictions, /* wasWithin= */ false);
             }
         }
+        return new CacheCall(isUpdate, CacheCall.current().deferred()).invoke(advice, call);
+    }
+
+    private boolean evictsBeforeItsTransaction(Collection<CacheOperation> operations, Method method, Class<?> type) {
+        return postTransaction != null
+                && operations.stream()
+                        .anyMatch(one -> one instanceof CacheEvictOperation evict && evict.isBeforeInvocation())
+                && postTransaction.isTransactional(method, type);
     }
 }

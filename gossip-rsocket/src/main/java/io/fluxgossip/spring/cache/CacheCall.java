@@ -2,6 +2,8 @@ package io.fluxgossip.spring.cache;
 
 import java.util.Objects;
 import java.util.Queue;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -19,12 +21,12 @@ record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
     static final boolean HAS_SPRING_TX = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronization", CacheCall.class.getClassLoader());
 
-    /** Set by {@link CacheAdvicePostProcessor}; null outside of a method that evicts or updates. */
-    static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
+    /** The call of this thread; null outside of a method that evicts or updates. */
+    private static final ThreadLocal<@Nullable CacheCall> CURRENT = new ThreadLocal<>();
 
     static final CacheCall NONE = new CacheCall(false, null);
 
-    /** What a cache does again when a transaction has ended. */
+    /** An eviction that a cache repeats when a transaction has ended. */
     interface Repetition {
 
         /** @param wasWithin whether the transaction is known to have been running when the cache was changed */
@@ -33,6 +35,18 @@ record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
 
     static CacheCall current() {
         return Objects.requireNonNullElse(CURRENT.get(), NONE);
+    }
+
+    /** Runs Spring's advice, during which this call is the {@link #current()} one. */
+    @Nullable
+    Object invoke(MethodInterceptor advice, MethodInvocation method) throws Throwable {
+        CacheCall outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return advice.invoke(method);
+        } finally {
+            CURRENT.set(outer);
+        }
     }
 
     /** Runs an action after the transaction of the call or of this thread, and drops it if there is none. */
