@@ -50,7 +50,7 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Same sources, same bytes: the time that every jar entry bears. -->
+    <!-- A fixed timestamp for all jar entries, so that builds are reproducible. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Run time. The first three stand in gossip-rsocket/bom too; .ci/run compares. -->
@@ -200,7 +200,7 @@
         <artifactId>jsr305</artifactId>
         <version>${jsr305.version}</version>
       </dependency>
-      <!-- RSocket drags 1.7.36, which silences a Logback of today. -->
+      <!-- RSocket depends on SLF4J 1.7.36, with which current versions of Logback log nothing. -->
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>

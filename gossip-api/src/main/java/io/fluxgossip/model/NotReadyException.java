@@ -1,6 +1,5 @@
 package io.fluxgossip.model;
 
-import io.fluxgossip.NodeSpec;
 import java.time.Duration;
 
 /**
@@ -14,12 +13,12 @@ public final class NotReadyException extends GossipException {
     /** @param health of the node, with the reasons */
     public NotReadyException(String topic, Duration after, String health) {
         super("topic '" + topic + "' is not ready after " + after.toSeconds()
-                + " s, so the condition of the write cannot be" + " judged; nothing was written. The node is "
+                + " s, so the condition of the write cannot be judged; nothing was written. The node is "
                 + health);
     }
 
     /**
-     * Creates the error for a write on a {@linkplain NodeSpec#strict strict} node that is held back, or to a topic that
+     * Creates the error for a write on a strict node that is held back, or to a topic that
      * cannot be read from the disk.
      *
      * @since 0.1.0

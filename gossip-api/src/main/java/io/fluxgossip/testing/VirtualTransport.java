@@ -78,7 +78,7 @@ final class VirtualTransport implements Transport, Transport.Listener {
         return new Address(name, PORT);
     }
 
-    /** The node is gone without a word. */
+    /** Ends the node without closing its connections, as a power failure does. */
     void kill() {
         dead = true;
         listening.remove(name, this);

@@ -22,11 +22,11 @@ final class CorruptionCheck {
     private CorruptionCheck() {}
 
     /**
-     * Returns if the content of the file is damaged.
+     * Throws unless the failure shows that the content of the file is damaged.
      *
      * @throws StorageException that says what else is wrong; the file has to stay as it is
      */
-    static void check(Throwable failure, Path path) {
+    static void throwUnlessCorrupt(Throwable failure, Path path) {
         if (failure instanceof StorageException refused) {
             throw refused;
         }

@@ -159,7 +159,7 @@ final class JournalFile implements AutoCloseable {
             if (store != null) {
                 store.closeImmediately();
             }
-            CorruptionCheck.check(damaged, path);
+            CorruptionCheck.throwUnlessCorrupt(damaged, path);
             throw new StorageException(
                     "the journal " + path + " is damaged: " + damaged.getMessage()
                             + ". A node that starts with it keeps what can be read",

@@ -112,13 +112,13 @@ final class Recovery {
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             // MVStore asserts what it reads, and allocates whatever length it finds.
             showHiddenChunks(path);
-            CorruptionCheck.check(failure, path);
+            CorruptionCheck.throwUnlessCorrupt(failure, path);
         }
         try {
             Verification.checkLength(path);
             return openVerified();
         } catch (RuntimeException | AssertionError | OutOfMemoryError damaged) {
-            CorruptionCheck.check(damaged, path);
+            CorruptionCheck.throwUnlessCorrupt(damaged, path);
             return setAside(damaged);
         }
     }
@@ -167,7 +167,7 @@ final class Recovery {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getCurrentVersion) == version;
         } catch (RuntimeException | AssertionError | OutOfMemoryError misled) {
-            CorruptionCheck.check(misled, path);
+            CorruptionCheck.throwUnlessCorrupt(misled, path);
             return false;
         }
     }
@@ -179,7 +179,7 @@ final class Recovery {
         try {
             return read(openStore(path, READ_ONLY), MVStore::getStoreHeader);
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
-            CorruptionCheck.check(failure, path);
+            CorruptionCheck.throwUnlessCorrupt(failure, path);
             return Map.of();
         }
     }
@@ -242,7 +242,7 @@ final class Recovery {
                 found.hide(version, written);
                 return read(openNewest(path), this::verify);
             } catch (RuntimeException | AssertionError | OutOfMemoryError incomplete) {
-                CorruptionCheck.check(incomplete, path);
+                CorruptionCheck.throwUnlessCorrupt(incomplete, path);
                 if (first == null) {
                     first = incomplete;
                 }

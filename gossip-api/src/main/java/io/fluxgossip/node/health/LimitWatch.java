@@ -52,14 +52,14 @@ public final class LimitWatch {
         }
         hasNewRefusal = false;
         for (String topic : List.copyOf(refusedMillis.keySet())) {
-            if (!core.isOpen(topic) || isOver(topic, nowMillis)) {
+            if (!core.isOpen(topic) || hasRefusalExpired(topic, nowMillis)) {
                 refusedMillis.remove(topic);
                 health.setLackingEntries(topic, null);
             }
         }
     }
 
-    private boolean isOver(String topic, long nowMillis) {
+    private boolean hasRefusalExpired(String topic, long nowMillis) {
         long lingeringMillis = LINGERING_INTERVALS
                 * Math.max(CHECK_MILLIS, core.mode(topic).interval().toMillis());
         return nowMillis - Objects.requireNonNull(refusedMillis.get(topic)) >= lingeringMillis;

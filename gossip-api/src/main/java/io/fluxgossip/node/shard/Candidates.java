@@ -50,7 +50,7 @@ public final class Candidates {
     private final AtomicLong lastNumber = new AtomicLong();
     private volatile boolean isLeaving;
 
-    /** What candidates need from the other parts of their node. */
+    /** The other parts of the node that candidates use. */
     public interface Host {
 
         boolean isObserver();

@@ -48,7 +48,7 @@ record RestartHistory(
                         end);
     }
 
-    /** A change by somebody else may have removed the cause of the short runs. */
+    /** A change by another node may have removed the cause of the short runs. */
     RestartHistory afterChange(long nowMillis) {
         return runs > 0 && nowMillis - startMillis > OWN_CHANGE_MILLIS
                 ? new RestartHistory(1, 0, 0, null, startMillis, endMillis)

@@ -10,7 +10,7 @@ public final class LoggedChange<K, V> {
      */
     private static final int OVERHEAD_BYTES = 480;
 
-    /** What each log adds. It exceeds the size of a slot, which also bounds the work of one reduction. */
+    /** Bytes that each log adds. It exceeds the size of a slot, which also bounds the work of one reduction. */
     private static final int BYTES_PER_LOG = 32;
 
     private final KeyChange<K, V> change;

@@ -105,7 +105,7 @@ public final class StalenessFeed {
         private final Checks checks;
         private final long millis;
 
-        /** Since when checks have been frequent enough for this limit. Before, their absence has meant nothing. */
+        /** The time since which checks have been frequent enough for this limit. Earlier gaps do not count. */
         private final long watchedMillis;
 
         private int subscriberCount;

@@ -77,7 +77,7 @@ final class DigestPoll extends Poll {
         }
     }
 
-    /** What one member has been asked, and has answered. */
+    /** The question to one member, and its answer. */
     private static final class Proof {
         private long askedMillis;
         private int questions;

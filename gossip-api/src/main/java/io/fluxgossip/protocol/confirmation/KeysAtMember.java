@@ -36,7 +36,7 @@ final class KeysAtMember extends KeyProof {
     /** Number of writes that one repair pushes at most. */
     private static final int REPAIRED_WRITES = DigestRequest.Writes.MOST;
 
-    /** What the member may be sent next. */
+    /** The largest request that the member may be sent next. */
     private enum Allowance {
         /** A sample: it has not confirmed the last list, or was late in the last proof. */
         SAMPLE,

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The members of which a {@link DigestPoll} has proven, since the last departure of any member, that this node holds
- * their entries of one topic.
+ * The members whose keys a check of {@code staleAfter} need not compare again. A member is <i>proven</i> once a {@link
+ * DigestPoll} has found that this node holds all its entries of one topic, and stays so until any member departs.
  *
- * <p>Whatever such a member has received since was written by a member that is still present. So a check in which all
- * members confirm needs only its digest, which covers its own writes. That spares a member that lags, as a new one does
- * while it fetches the topic, from listing its keys for each check.
+ * <p>Whatever a proven member has received since was written by a member that is still present, and a check that asks
+ * all members asks that writer too. So it needs only the proven member's digest, which covers its own writes. That
+ * spares a member that lags, as a new one does while it fetches the topic, from listing its keys for each check.
  */
 final class ProvenMembers {
 

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One call of the node. It runs the {@link Machine} of its goal after each event, and reports the progress. */
+/**
+ * One call of the node that waits, such as {@code ready()}. Its {@link Goal} says what it waits for. Once the topic is
+ * open, the goal's {@link Plan} creates a {@link Machine}: the state machine that asks the members and judges their
+ * answers. This class runs that machine after each event, and reports its progress to the node.
+ */
 final class Wait {
 
     /** Stands for no time limit. */

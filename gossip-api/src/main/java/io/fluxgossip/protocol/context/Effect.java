@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.context;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
-import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
 import java.util.List;
@@ -72,8 +71,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Opens a connection to a member, unless there is one by then. The result is reported to {@link GossipCore#linkUp}
-     * or {@link GossipCore#unreachable}.
+     * Opens a connection to a member, unless there is one by then. The result is reported to {@code GossipCore.linkUp}
+     * or {@code GossipCore.unreachable}.
      *
      * @param address the address that the member has advertised; empty if it is not known
      */
@@ -100,7 +99,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Sends a message that gets no answer. The next one follows after {@link GossipCore#ready}. */
+    /** Sends a message that gets no answer. The next one follows after {@code GossipCore.ready}. */
     record Send(NodeId peer, Message.Notice message) implements Effect {
         @Override
         public void on(Handler handler) {
@@ -109,8 +108,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Starts an exchange. Its answer is passed to {@link GossipCore#receive}; a failure or timeout is reported to
-     * {@link GossipCore#unanswered}.
+     * Starts an exchange. Its answer is passed to {@code GossipCore.receive}; a failure or timeout is reported to
+     * {@code GossipCore.unanswered}.
      *
      * @param timeoutMillis how long to wait for the answer
      */
@@ -122,8 +121,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Requests a stream, and passes its pieces to {@link GossipCore#receive} in order, as long as {@link
-     * GossipCore#wants} is true. A failure or timeout is reported to {@link GossipCore#streamBroken}.
+     * Requests a stream, and passes its pieces to {@code GossipCore.receive} in order, as long as {@code
+     * GossipCore.wants} is true. A failure or timeout is reported to {@code GossipCore.streamBroken}.
      */
     record Stream(NodeId peer, Message.Request message) implements Effect {
         @Override
@@ -132,7 +131,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Calls {@link GossipCore#fired} after a delay. A timer that fires once too often does no harm. */
+    /** Calls {@code GossipCore.fired} after a delay. A timer that fires once too often does no harm. */
     record Arm(Timer timer, long delayMillis) implements Effect {
         @Override
         public void on(Handler handler) {
@@ -162,7 +161,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The number of members that hold the same state of a {@linkplain GossipCore#watchAgreement watched} topic has
+     * The number of members that hold the same state of a watched topic has
      * changed.
      *
      * @param members the number of members, including this node
@@ -222,7 +221,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A call of {@link GossipCore#await} has an outcome, or is late.
+     * A call of {@code GossipCore.await} has an outcome, or is late.
      *
      * @param receipts the latest receipt of each member that counts
      * @param notes details of the status, as texts for people

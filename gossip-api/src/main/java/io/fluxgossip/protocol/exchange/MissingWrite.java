@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  */
 final class MissingWrite {
 
-    /** What the row is waiting for. */
+    /** The event for which a row waits. */
     enum State {
         /** A push is probably on its way. */
         AWAITING_PUSH,
@@ -24,7 +24,7 @@ final class MissingWrite {
         REQUESTED
     }
 
-    /** What a peer has shown, from the weakest reason for a request to the strongest. */
+    /** The evidence that a peer holds a write, from the weakest reason for a request to the strongest. */
     enum Evidence {
         /**
          * A caller waits for a version that this peer may hold, and that may not even exist. The peer is asked once.

@@ -38,7 +38,7 @@ final class MemberTable {
     private int strangerCount;
     private int revision;
 
-    /** What has come of replacing the connection to a silent member. */
+    /** The result of replacing the connection to a silent member. */
     enum Renewal {
         /** No replacement is under way: none was needed, the member has answered, or it could not be dialled. */
         NONE,

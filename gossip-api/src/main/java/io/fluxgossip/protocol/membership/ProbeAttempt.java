@@ -17,7 +17,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
     /** The attempt in which many probers are asked about a member whose address refuses connections. */
     private static final int WIDE_ATTEMPT = 2;
 
-    /** What follows if the attempt gets no answer. */
+    /** The stage of a probe, which decides what follows if the attempt gets no answer. */
     enum Stage {
         /** Further attempts of an ordinary probe. */
         EARLY,
@@ -29,7 +29,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         LAST
     }
 
-    /** What dialling the member has shown. */
+    /** The result of dialling the member. */
     enum Route {
         /** It is connected, or no dial has failed. */
         DIRECT,
@@ -47,7 +47,7 @@ record ProbeAttempt(Stage stage, Route route, Pace pace, int number) {
         ISOLATED
     }
 
-    /** What an attempt does. */
+    /** One step of an attempt. */
     enum Action {
         /** Sends a ping-req to the member. */
         PING,

@@ -4,16 +4,20 @@ import io.fluxgossip.model.TopicConfig;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long a counter keeps the absorbed counts of departed writers apart. Counts that are apart merge exactly
- * after any partition. Two bases do not, since neither says what it has in common with the other, and no bounded state
- * could. So a count is folded into the base only when it is older than {@code minMinutes}, and either older than 30
- * days or not among the last {@value #KEPT_APART}.
+ * Decides when a counter stops storing the total of a departed writer separately. A member has <i>absorbed</i> that
+ * count, that is copied it into its own entry with the writer's ID. To <i>fold</i> it is to add it to the <i>base</i>,
+ * one sum without IDs. {@link CounterCells} has an example.
+ *
+ * <p>Separate counts merge exactly after any partition. Two bases do not, since neither says what it has in common with
+ * the other, and no bounded state could. So a count is folded only when it is older than {@code minMinutes}, and either
+ * older than 30 days or not among the last {@value #KEPT_APART}.
  *
  * @param minMinutes twice {@code tombstoneTtl}
  * @param maxInCell largest number of absorbed counts in one cell
  */
 record CountRetention(long minMinutes, int maxInCell) {
 
+    /** Number of the latest counts that stay separate for 30 days. */
     static final int KEPT_APART = 64;
 
     private static final long USUAL_MINUTES = TimeUnit.DAYS.toMinutes(30);
@@ -30,7 +34,7 @@ record CountRetention(long minMinutes, int maxInCell) {
     /**
      * Returns the time of absorption of the last count to fold; -1 if none is.
      *
-     * @param absorbedAtMinutes the times of the counts that are apart, in ascending order
+     * @param absorbedAtMinutes the times of the separate counts, in ascending order
      */
     long foldUpTo(long[] absorbedAtMinutes, long nowMinutes) {
         int surplus = absorbedAtMinutes.length - Math.min(KEPT_APART, maxInCell / 2);

@@ -1,6 +1,6 @@
 package io.fluxgossip.protocol.store;
 
-/** What the entries of a {@link Replica} are. */
+/** The kind of entries in a {@link Replica}. */
 public enum TopicKind {
     /** One value for each key. */
     VALUES,
