@@ -111,11 +111,6 @@ public final class GossipCore {
                 .toList();
     }
 
-    /** Returns whether no message is being sent, waits to be sent, or awaits an answer. */
-    public boolean isQuiet() {
-        return parts.links.isQuiet();
-    }
-
     /** Returns the transfers between this node and its peers that have not caught up since that time. */
     public Set<Backlog> backlogsSince(long millis) {
         return parts.syncs.backlogsSince(millis);

@@ -110,7 +110,7 @@ final class Modes {
             rounds.schedule(topic);
             pushScheduler.invalidateRequiredPeers(topic);
             pushScheduler.onModeSwitched(topic, previous, previousWindowMillis);
-            context.add(new Effect.Switched(topic.name(), mode, previous));
+            context.add(new Effect.Switched(topic.name(), mode));
             context.add(new Effect.WindowChanged(topic.name(), topic.windowMillis(true)));
         }
     }

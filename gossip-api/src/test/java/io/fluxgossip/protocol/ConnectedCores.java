@@ -170,10 +170,6 @@ public final class ConnectedCores {
                 .toList();
     }
 
-    public void forgetSent() {
-        sent.clear();
-    }
-
     private void input(NodeId id, Function<GossipCore, List<Effect>> input) {
         perform(id, input.apply(core(id)));
         runInputs();

@@ -136,7 +136,7 @@ public final class CoreContext {
 
     /** Reports that a peer has tried something for which it has no right. */
     public void deny(NodeId peer, String what) {
-        effects.add(new Effect.Refused(peer, peer + " may not " + what));
+        effects.add(new Effect.Refused(peer + " may not " + what));
     }
 
     /** Starts a timer. */

@@ -184,7 +184,7 @@ public sealed interface Effect {
     }
 
     /** The mode of a topic has changed. */
-    record Switched(String topic, Mode mode, Mode previous) implements Report {
+    record Switched(String topic, Mode mode) implements Report {
         @Override
         public void passTo(Listener listener) {
             listener.switched(this);
@@ -242,7 +242,7 @@ public sealed interface Effect {
     }
 
     /** This node has refused a message of a peer, or a part of it. The reason is a text for the log. */
-    record Refused(NodeId peer, String reason) implements Report {
+    record Refused(String reason) implements Report {
         @Override
         public void passTo(Listener listener) {
             listener.refused(this);

@@ -119,11 +119,9 @@ public final class KeptEvents {
         if (lease == null || !lease.isTimed() || !senders.add(entry)) {
             replica.remove(entry);
             replica.reportOtherKind(entry.origin());
-            context.add(new Effect.Refused(
-                    entry.origin().life(),
-                    "from " + entry.origin() + " in event topic '" + topic.name()
-                            + "': an entry that is no event was removed; that node may have opened the topic as another"
-                            + " kind than TopicSpec.events"));
+            context.add(new Effect.Refused("from " + entry.origin() + " in event topic '" + topic.name()
+                    + "': an entry that is no event was removed; that node may have opened the topic as another"
+                    + " kind than TopicSpec.events"));
         } else if (!entry.isTombstone()) {
             received.add(entry);
             scheduleExpiry(entry, lease.endMillis());

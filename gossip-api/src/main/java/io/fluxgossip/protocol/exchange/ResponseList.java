@@ -33,10 +33,6 @@ final class ResponseList {
         }
     }
 
-    boolean isEmpty() {
-        return isEmpty;
-    }
-
     List<DigestResponse> drain() {
         return responses.drain();
     }

@@ -242,6 +242,6 @@ public final class RunApplier {
                 ? topic.replica().capacity().describeExceededLimits()
                 : "";
         context.add(new Effect.Refused(
-                peer, segment + " was partly refused: " + outcome.refusal().reason() + limits));
+                segment + " was partly refused: " + outcome.refusal().reason() + limits));
     }
 }

@@ -145,11 +145,6 @@ public final class ConnectionPool implements PeerSelection.Connections {
         return peerCount <= context.config().maxLinks();
     }
 
-    /** Returns whether no link has a message that is being sent, waits to be sent, or awaits an answer. */
-    public boolean isQuiet() {
-        return links.values().stream().allMatch(PeerLink::isQuiet);
-    }
-
     // Opening
 
     /** Returns the link to a peer for which there is a message, and opens its connection as soon as there is room. */

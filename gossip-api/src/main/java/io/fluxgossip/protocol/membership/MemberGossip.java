@@ -194,7 +194,7 @@ final class MemberGossip {
         if (isUnexpected && table.strangerCount() >= MAX_STRANGERS) {
             nodes.pending().put(peer, claim);
             context.add(new Effect.Refused(
-                    peer, peer + " is no member yet: " + MAX_STRANGERS + " others have said nothing but hello"));
+                    peer + " is no member yet: " + MAX_STRANGERS + " others have said nothing but hello"));
             return true;
         }
         onMessageFrom(peer);
@@ -213,7 +213,7 @@ final class MemberGossip {
      */
     private void receive(NodeId peer, MemberState received) {
         if (!received.canBeRefuted()) {
-            context.add(new Effect.Refused(peer, "what is said of " + received.member() + " could not be refuted"));
+            context.add(new Effect.Refused("what is said of " + received.member() + " could not be refuted"));
             return;
         }
         if (received.member().name().equals(context.self().name())) {
@@ -328,7 +328,7 @@ final class MemberGossip {
         }
         String conflict = "node name '" + self.member().name() + "' is already used by " + claim.member();
         context.add(new Effect.Refused(
-                peer, conflict + "; this node becomes a member when that node has left. Node names must be unique"));
+                conflict + "; this node becomes a member when that node has left. Node names must be unique"));
     }
 
     /**

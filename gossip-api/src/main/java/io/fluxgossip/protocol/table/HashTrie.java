@@ -178,43 +178,22 @@ public final class HashTrie<K extends Comparable<K>, V> {
             pending = null;
         }
 
-        public @Nullable V get(K key) {
-            Leaf<K, V> changed = pending == null ? null : pending.get(key);
-            return changed == null ? applied.get(key) : changed.value;
-        }
-
         /** Sets the value of a key, or removes the key if the value is null. */
         public void set(K key, @Nullable V value) {
-            add(new Leaf<>(key, value), empty());
-        }
-
-        /** Changes a key like {@link #withValueFrom}, and returns its new value. */
-        public @Nullable V copyFrom(HashTrie<K, V> source, K key) {
-            Leaf<K, V> leaf = source.findLeaf(key);
-            add(leaf == null ? new Leaf<>(key, null) : leaf, source);
-            return leaf == null ? null : leaf.value;
-        }
-
-        private void add(Leaf<K, V> leaf, HashTrie<K, V> similar) {
             if (pending == null) {
                 pending = new HashMap<>();
             }
-            pending.put(leaf.key, leaf);
+            pending.put(key, new Leaf<>(key, value));
             if (pending.size() >= MAX_PENDING) {
-                buildSharing(similar);
+                build();
             }
         }
 
         /** Returns the present content. */
         public HashTrie<K, V> build() {
-            return buildSharing(empty());
-        }
-
-        /** Returns the present content. Changed subtrees that are equal to those of another map are shared with it. */
-        public HashTrie<K, V> buildSharing(HashTrie<K, V> similar) {
             if (pending != null) {
                 Leaf<K, V>[] sorted = sort(pending.values());
-                reset(new HashTrie<>(applied.root.withAll(sorted, 0, sorted.length, 0, similar.root)));
+                reset(new HashTrie<>(applied.root.withAll(sorted, 0, sorted.length, 0)));
             }
             return applied;
         }
@@ -299,8 +278,8 @@ public final class HashTrie<K extends Comparable<K>, V> {
     /**
      * A subtree: all keys whose hashes begin with the digits on the path to it.
      *
-     * <p>Methods that build a node take a {@code counterpart}, which is the subtree at the same path in another map. If
-     * the new node would have the same leaves, they return the counterpart instead, so that both maps share it.
+     * <p>Most methods that build a node take a {@code counterpart}, which is the subtree at the same path in another
+     * map. If the new node would have the same leaves, they return the counterpart instead, so that both maps share it.
      */
     private abstract static class Node<K extends Comparable<K>, V> {
 
@@ -310,7 +289,7 @@ public final class HashTrie<K extends Comparable<K>, V> {
         abstract Node<K, V> with(Leaf<K, V> leaf, int depth, Node<K, V> counterpart);
 
         /** Applies the leaves in a range of a sorted array, each like {@link #with}. */
-        abstract Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth, Node<K, V> counterpart);
+        abstract Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth);
 
         /** Returns this subtree without the keys whose hash is the given one or higher. */
         abstract Node<K, V> below(int hash, int depth);
@@ -387,9 +366,9 @@ public final class HashTrie<K extends Comparable<K>, V> {
         }
 
         @Override
-        Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth, Node<K, V> counterpart) {
+        Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth) {
             if (to - from == 1) {
-                return with(sorted[from], depth, counterpart);
+                return with(sorted[from], depth, empty());
             }
             Leaf<K, V>[] merged = Arrays.copyOf(leaves, leaves.length + to - from);
             int size = 0;
@@ -407,7 +386,7 @@ public final class HashTrie<K extends Comparable<K>, V> {
             }
             System.arraycopy(leaves, kept, merged, size, leaves.length - kept);
             size += leaves.length - kept;
-            return of(size == merged.length ? merged : Arrays.copyOf(merged, size), depth, counterpart);
+            return of(size == merged.length ? merged : Arrays.copyOf(merged, size), depth, empty());
         }
 
         private Leaf<K, V>[] insertedAt(Leaf<K, V> leaf, int index) {
@@ -555,7 +534,7 @@ public final class HashTrie<K extends Comparable<K>, V> {
         }
 
         @Override
-        Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth, Node<K, V> counterpart) {
+        Node<K, V> withAll(Leaf<K, V>[] sorted, int from, int to, int depth) {
             Node<K, V>[] changed = children.clone();
             int newSize = size;
             int end = from;
@@ -564,11 +543,10 @@ public final class HashTrie<K extends Comparable<K>, V> {
                 while (end < to && sorted[end].digit(depth) == digit) {
                     end++;
                 }
-                changed[digit] =
-                        children[digit].withAll(sorted, begin, end, depth + 1, counterpart.child(digit, depth));
+                changed[digit] = children[digit].withAll(sorted, begin, end, depth + 1);
                 newSize += changed[digit].size() - children[digit].size();
             }
-            return withChildren(changed, newSize, depth, counterpart);
+            return withChildren(changed, newSize, depth, Bucket.empty());
         }
 
         private Node<K, V> withChildren(Node<K, V>[] changed, int newSize, int depth, Node<K, V> counterpart) {

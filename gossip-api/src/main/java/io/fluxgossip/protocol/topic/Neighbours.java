@@ -88,7 +88,6 @@ public final class Neighbours {
 
     private void reportFailure(Throwable fault) {
         context.add(new Effect.Refused(
-                context.self(),
                 "the topology of topic '" + topic.name() + "' failed, updates go to all peers: " + fault));
     }
 

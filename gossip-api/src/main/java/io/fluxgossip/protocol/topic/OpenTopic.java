@@ -213,10 +213,8 @@ public final class OpenTopic {
             if (peers.isPresent(run.origin())) {
                 publishers.add(run.origin().life());
             }
-            context.add(new Effect.Refused(
-                    run.origin().life(),
-                    "events of " + run.origin() + " in topic '" + name()
-                            + "': that node has opened it with TopicSpec.events, and this one as state"));
+            context.add(new Effect.Refused("events of " + run.origin() + " in topic '" + name()
+                    + "': that node has opened it with TopicSpec.events, and this one as state"));
             return new Run(run.origin(), run.after(), run.upTo(), List.of());
         }
         return isOriginAbsent(run.origin()) ? run.orphaned() : run;

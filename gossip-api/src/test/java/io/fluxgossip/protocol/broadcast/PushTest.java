@@ -49,7 +49,7 @@ class PushTest {
         TwoCores cores = new TwoCores();
         List<Effect> effects = cores.receiveAtB(cores.writeAtA("k", "v"));
         assertThat(TwoCores.pushes(effects)).isEmpty();
-        assertThat(cores.coreB.isQuiet()).isTrue();
+        assertThat(cores.coreB.ready(TwoCores.NOW, cores.a)).isEmpty();
     }
 
     @Test
@@ -100,10 +100,10 @@ class PushTest {
     }
 
     @Test
-    void coreIsQuietAfterItsPushWasSent() {
+    void nothingIsLeftToSendAfterAPush() {
         TwoCores cores = new TwoCores();
         cores.receiveAtB(cores.writeAtA("k", "v"));
-        assertThat(cores.coreA.isQuiet()).isTrue();
+        assertThat(cores.coreA.ready(TwoCores.NOW, cores.b)).isEmpty();
     }
 
     /** A peer with a gap sends entries beyond it. That must not be read as holding all earlier entries. */

@@ -74,7 +74,6 @@ class HashTrieTest {
             int hashes = 1 << random.nextInt(12);
             HashTrie<Key, String> expected = HashTrie.empty();
             HashTrie.Editor<Key, String> editor = new HashTrie.Editor<>();
-            HashTrie.Editor<Key, String> follower = new HashTrie.Editor<>();
             for (int batch = 0; batch < 20; batch++) {
                 HashTrie<Key, String> before = editor.build();
                 int sizeBefore = before.size();
@@ -83,14 +82,11 @@ class HashTrieTest {
                     String value = random.nextBoolean() ? "v" + i : null;
                     expected = expected.with(key, value);
                     editor.set(key, value);
-                    assertThat(editor.get(key)).isEqualTo(value);
                 }
                 HashTrie<Key, String> built = editor.build();
-                differences(before, built).forEach(key -> follower.copyFrom(built, key));
 
                 assertThat(before.size()).isEqualTo(sizeBefore);
                 assertThat(built.size()).isEqualTo(expected.size());
-                assertThat(differences(follower.buildSharing(built), built)).isEmpty();
                 for (int number = 0; number < 500; number++) {
                     assertThat(built.get(new Key(number, hashes))).isEqualTo(expected.get(new Key(number, hashes)));
                 }

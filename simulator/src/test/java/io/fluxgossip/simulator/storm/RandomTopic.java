@@ -53,10 +53,6 @@ final class RandomTopic {
         return faults.contains(Fault.FEW_TOMBSTONES) ? Duration.ZERO : tombstoneTtl;
     }
 
-    Duration tombstoneTtl() {
-        return tombstoneTtl;
-    }
-
     boolean purgesEarly() {
         return !minTombstoneTtl().equals(TopicConfig.TOMBSTONE_TTL);
     }
