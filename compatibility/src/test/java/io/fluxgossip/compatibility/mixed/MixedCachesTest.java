@@ -30,10 +30,15 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 @Tag("mixed")
 class MixedCachesTest {
 
-    /** Loads the cache manager of a baseline on top of this build's node. */
+    /** Loads the cache manager of a baseline, and the internal types that this build lacks, on top of its node. */
     private static final class CacheLoader extends URLClassLoader {
         CacheLoader(Baseline baseline) throws IOException {
-            super(new URL[] {baseline.file("gossip-rsocket.jar").toUri().toURL()}, CacheLoader.class.getClassLoader());
+            super(
+                    new URL[] {
+                        baseline.file("gossip-rsocket.jar").toUri().toURL(),
+                        baseline.file("gossip-api.jar").toUri().toURL()
+                    },
+                    CacheLoader.class.getClassLoader());
         }
 
         @Override
