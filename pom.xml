@@ -77,6 +77,8 @@
 
     <!-- Which tests run, and how: the fast tier. The profiles below change that; see docs/internals/testing.md. -->
     <gossip.tier>fast</gossip.tier>
+    <!-- A test that hangs fails after this time. -->
+    <test.timeout>2 m</test.timeout>
     <excludedGroups>long | slow</excludedGroups>
     <!-- Each fork loads all classes again, so only modules whose tests wait or are many set more than one. With several
       forks Maven looks for the tests itself, so .mvn/jvm.config keeps BlockHound out of its JVM. -->
@@ -510,6 +512,7 @@
           <configuration>
             <systemPropertyVariables>
               <gossip.tier>${gossip.tier}</gossip.tier>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
@@ -629,6 +632,7 @@
       <id>long</id>
       <properties>
         <gossip.tier>all</gossip.tier>
+        <test.timeout>24 h</test.timeout>
         <excludedGroups/>
         <forkCount>1</forkCount>
       </properties>
@@ -645,6 +649,7 @@
       </activation>
       <properties>
         <test.jvm/>
+        <test.timeout>24 h</test.timeout>
       </properties>
     </profile>
 
@@ -672,6 +677,7 @@
       </activation>
       <properties>
         <gossip.tier>all</gossip.tier>
+        <test.timeout>24 h</test.timeout>
         <excludedGroups/>
         <forkCount>1</forkCount>
         <test.jvm/>

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -51,6 +52,7 @@ class OverloadTest {
     private final Topic<String, String> topic =
             (ValueTopic<String, String>) engine.topics().open(TestNodes.SPEC);
     private final CountDownLatch free = new CountDownLatch(1);
+    private final long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
 
     @BeforeEach
     void occupyTheLoop() throws InterruptedException {
@@ -60,7 +62,7 @@ class OverloadTest {
                     awaitQuietly(free);
                 }))
                 .start();
-        taken.await();
+        assertThat(taken.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
     }
 
     @AfterEach
@@ -70,7 +72,7 @@ class OverloadTest {
 
     private static void awaitQuietly(CountDownLatch latch) {
         try {
-            latch.await();
+            assertThat(latch.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }
@@ -95,11 +97,12 @@ class OverloadTest {
         Thread producer = new Thread(() -> refusal.set(write(answered)));
         producer.start();
         while (producer.getState() != Thread.State.WAITING && producer.isAlive()) {
+            assertThat(deadlineNanos - System.nanoTime()).isPositive();
             Thread.onSpinWait();
         }
         free.countDown();
         producer.join(LIMIT.toMillis());
-        answered.await();
+        assertThat(answered.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         assertThat(refusal.get()).isNull();
     }
 
@@ -149,7 +152,7 @@ class OverloadTest {
                 onEventLoop(() -> flood(topic.put("first", "v").then(topic.put("second", "v"))));
 
         free.countDown();
-        while (!chains.isDone()) {
+        while (!chains.isDone() && deadlineNanos - System.nanoTime() > 0) {
             topic.put("competitor", "v").subscribe();
         }
 

@@ -42,6 +42,7 @@ class QuietTopicTest {
     private final Topic<String, String> quiet =
             node.topic(TopicSpec.of("quiet", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite()));
     private final Version written = Objects.requireNonNull(quiet.put("k", "v").block(LIMIT));
+    private final CompletableFuture<Integer> counted = new CompletableFuture<>();
 
     @AfterEach
     void close() {
@@ -58,6 +59,7 @@ class QuietTopicTest {
                 .doOnNext(change -> before.subscribe())
                 .flatMap(change -> flood.then(Flux.from(stream).next()))
                 .map(first -> flooded.size() - 1)
+                .doOnNext(counted::complete)
                 .toFuture();
         flooded.put("trigger", "").block(LIMIT);
         assertThat(applied).succeedsWithin(LIMIT);
@@ -95,6 +97,9 @@ class QuietTopicTest {
     @Test
     void storedWriteCompletesMeanwhile() {
         Mono<Version> write = quiet.put("k", "w").cache();
+        // The result reaches its caller outside the loop, so the flood pauses until that thread has counted.
+        flooded.changes(Watch.keys("k" + FLOOD / 8).updatesOnly())
+                .subscribe(change -> assertThat(counted).succeedsWithin(LIMIT));
 
         assertThat(writesBeforeFirstElementOf(write, write)).isLessThan(FLOOD / 4);
     }

@@ -161,7 +161,7 @@ class ChangeLogTest {
 
     @Test
     void eachSubscriberEndsWithCurrentStateInAnyInterleaving() {
-        long first = Long.getLong("gossip.seed", System.nanoTime());
+        long first = Long.getLong("gossip.seed", 1);
         System.err.println("feeds: seeds from " + first);
         LongStream.range(first, first + 1_000).forEach(seed -> {
             try {

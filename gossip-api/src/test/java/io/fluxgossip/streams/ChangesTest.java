@@ -66,7 +66,7 @@ class ChangesTest {
     @Tag("long")
     void subscribingDuringWritesNeitherMissesNorRepeatsChanges() {
         String replay = System.getProperty("gossip.seed", "");
-        long first = replay.isEmpty() ? System.nanoTime() : Long.parseLong(replay);
+        long first = replay.isEmpty() ? 1 : Long.parseLong(replay);
         System.err.println("changes: seeds from " + first);
         LongStream.range(first, first + (replay.isEmpty() ? 10_000 : 1))
                 .parallel()

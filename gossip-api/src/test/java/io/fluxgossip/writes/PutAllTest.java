@@ -24,6 +24,7 @@ import java.util.Map.Entry;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -166,7 +167,7 @@ class PutAllTest {
             awaitQuietly(free);
         }));
         owner.start();
-        taken.await();
+        assertThat(taken.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         Set<Thread> asking = ConcurrentHashMap.newKeySet();
         Mono<Void> all = topic.putAll(entries(1_000).doOnRequest(more -> asking.add(Thread.currentThread())));
         StepVerifier.create(all)
@@ -174,14 +175,14 @@ class PutAllTest {
                 .then(free::countDown)
                 .expectComplete()
                 .verify(LIMIT);
-        owner.join();
+        owner.join(LIMIT.toMillis());
         assertThat(topic.size()).isEqualTo(1_000);
         assertThat(asking).hasSizeGreaterThan(1).doesNotContain(owner);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
         try {
-            latch.await();
+            assertThat(latch.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }

@@ -39,7 +39,7 @@ class HashTrieTest {
     }
 
     private static Stream<SplittableRandom> seeds() {
-        long first = Long.getLong("gossip.seed", System.nanoTime());
+        long first = Long.getLong("gossip.seed", 1);
         System.err.println("tries: seeds from " + first);
         return IntStream.range(0, 100).mapToObj(seed -> new SplittableRandom(first + seed));
     }

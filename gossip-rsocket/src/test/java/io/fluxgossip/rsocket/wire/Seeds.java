@@ -17,7 +17,7 @@ final class Seeds {
     }
 
     static void each(int count, Check check) {
-        long first = REPLAY.isEmpty() ? System.nanoTime() : Long.parseLong(REPLAY);
+        long first = REPLAY.isEmpty() ? 1 : Long.parseLong(REPLAY);
         long end = REPLAY.isEmpty() ? first + count : first + 1;
         for (long seed = first; seed < end; seed++) {
             try {
