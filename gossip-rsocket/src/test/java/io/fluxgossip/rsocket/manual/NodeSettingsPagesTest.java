@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.EventsModule;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
@@ -27,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -197,15 +198,25 @@ class NodeSettingsPagesTest {
     }
 
     @Test
-    void faultyNetworkCarriesANode() {
+    void faultyNetworkKeepsNodesApartUntilItHeals() {
         // docs begin
         FaultyNetwork network = new FaultyNetwork();
         RSocketGossip settings = RSocketGossip.cluster("shop").name("shop-1").transport(network::over);
         network.cut("shop-1", "shop-2");
         // docs end
 
-        assertThat(start(settings).currentHealth().state()).isEqualTo(Health.State.UP);
-        assertThat(network.isCut("shop-1", "shop-2")).isTrue();
+        GossipNode first = start(settings);
+        first.topic(FLAGS).put("sale", "on").block(LIMIT);
+        Topic<String, String> cutOff =
+                start(settings.name("shop-2"), first.address()).topic(FLAGS);
+        CompletableFuture<String> sale = cutOff.states()
+                .mapNotNull(state -> state.entries().get("sale"))
+                .next()
+                .toFuture();
+
+        assertThat(sale).failsWithin(Duration.ofMillis(500)).withThrowableOfType(TimeoutException.class);
+        network.heal();
+        assertThat(sale).succeedsWithin(LIMIT).isEqualTo("on");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
@@ -103,12 +104,64 @@ class SpringPagesTest {
     }
 
     @Test
-    void customizersAreBeans() {
-        new ApplicationContextRunner()
-                .withPropertyValues("fluxgossip.zone=eu-west-1a")
-                .withUserConfiguration(OneCertificate.class, ZoneSeeds.class)
-                .run(context -> assertThat(context.getBeansOfType(GossipCustomizer.class))
-                        .hasSize(2));
+    void customizerAdmitsMembersThatShareOneCertificate(@TempDir Path secret) throws IOException {
+        CertificateAuthority authority = CertificateAuthority.named("shop");
+        X509Bundle shared = authority.issue("all-pods");
+        Tls tls = Tls.pem(
+                Files.writeString(secret.resolve("tls.crt"), shared.getCertificatePathPEM()),
+                Files.writeString(secret.resolve("tls.key"), shared.getPrivateKeyPEM()),
+                Files.writeString(secret.resolve("ca.crt"), authority.bundle().getCertificatePEM()));
+        ApplicationContextRunner pod = Applications.shop()
+                .withBean(GossipCustomizer.class, () -> node -> node.tls(tls))
+                .withUserConfiguration(OneCertificate.class);
+
+        pod.run(first -> pod.withPropertyValues(
+                        "fluxgossip.name=shop-2",
+                        "fluxgossip.seeds=" + first.getBean(GossipNode.class).address())
+                .run(second -> assertHasAMember(second.getBean(GossipNode.class))));
+    }
+
+    private static void assertHasAMember(GossipNode node) {
+        assertThat(node.members().next().toFuture()).succeedsWithin(Applications.LIMIT);
+    }
+
+    /** Joins a node on port 7400, in a JVM that has its own host names. */
+    static final class JoinByZone {
+        private JoinByZone() {}
+
+        public static void main(String[] args) {
+            try (GossipNode seed = RSocketGossip.cluster("shop")
+                    .name("seed")
+                    .bind("127.0.0.1", 7400)
+                    .startNow(Applications.LIMIT)) {
+                Applications.shop()
+                        .withPropertyValues("fluxgossip.zone=eu-west-1a")
+                        .withUserConfiguration(ZoneSeeds.class)
+                        .run(context -> assertHasAMember(seed));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void customizerJoinsThroughTheServiceOfItsZone(@TempDir Path directory) throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost shop-gossip-eu-west-1a");
+        Path log = directory.resolve("log");
+        Process jvm = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Djdk.net.hosts.file=" + hosts,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        JoinByZone.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(jvm.onExit()).succeedsWithin(ofSeconds(90));
+            assertThat(jvm.exitValue()).as(Files.readString(log)).isZero();
+        } finally {
+            jvm.destroyForcibly();
+        }
     }
 
     @Test
