@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -266,5 +267,23 @@ class PushQueueTest {
     private static boolean isSentAfterReport(PushQueue queue, String topic, NodeId origin, long watermark) {
         queue.onBehind(topic, origin, watermark);
         return queue.isWorthSending(topic, origin);
+    }
+
+    @Test
+    void originThatHasEndedItsPassWaitsUntilTheOthersHave() {
+        Replica replica = replica(A, 1, 2, 3, 4, 5, 6);
+        hold(replica, 0, entry("other", B, 1));
+        PushQueue queue = new PushQueue();
+        queue.extend("t", A, 0, 6);
+        queue.extend("t", B, 0, 1);
+        assertThat(takeOne(queue, replica).origins()).containsExactly(A);
+        assertThat(takeOne(queue, replica).origins()).containsExactly(B);
+
+        hold(replica, 1, new Entry(Bytes.utf8("other"), Bytes.wrap(new byte[10_000]), new Version(2, B)));
+        queue.extend("t", B, 1, 1);
+
+        assertThat(Stream.generate(() -> takeOne(queue, replica).origins().get(0))
+                        .limit(6))
+                .containsExactly(A, A, A, A, A, B);
     }
 }
