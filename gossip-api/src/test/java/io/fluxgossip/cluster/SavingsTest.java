@@ -1,5 +1,6 @@
 package io.fluxgossip.cluster;
 
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -123,7 +124,7 @@ class SavingsTest {
                 measure(Message.Exchange.class, exchange -> exchange.requests().size());
         cluster.latency(ofMillis(50));
 
-        start(12, SYNC.mode(Mode.sync().repairEvery(ofSeconds(3_600))));
+        start(12, SYNC.mode(Mode.sync().repairEvery(ofHours(1))));
 
         assertThat(comparisons.getSum()).isLessThan(170);
     }

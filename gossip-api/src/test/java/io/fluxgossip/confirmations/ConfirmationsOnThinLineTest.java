@@ -1,6 +1,7 @@
 package io.fluxgossip.confirmations;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -162,7 +163,7 @@ class ConfirmationsOnThinLineTest {
                     .putAll(Flux.range(0, 2_000).map(key -> Map.entry("k" + key, new byte[100])))
                     .subscribe();
 
-            assertThat(cluster.runUntil(() -> topics.get(7).size() == 2_000)).isLessThan(ofSeconds(120));
+            assertThat(cluster.runUntil(() -> topics.get(7).size() == 2_000)).isLessThan(ofMinutes(2));
         }
     }
 

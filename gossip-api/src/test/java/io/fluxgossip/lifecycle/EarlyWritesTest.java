@@ -562,9 +562,10 @@ class EarlyWritesTest {
                         })
                         .subscribe();
             }
-            CompletableFuture<Version> other = CompletableFuture.supplyAsync(
-                            () -> siblings.put("c", "v").toFuture())
-                    .join();
+            CompletableFuture<Version> other = new CompletableFuture<>();
+            assertThat(CompletableFuture.runAsync(
+                            () -> siblings.put("c", "v").subscribe(other::complete, other::completeExceptionally)))
+                    .succeedsWithin(LIMIT);
             time.advanceTimeBy(ofSeconds(10));
 
             Sinks.Empty<Void> first = Objects.requireNonNull(running.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));

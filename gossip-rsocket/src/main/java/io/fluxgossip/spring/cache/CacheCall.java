@@ -29,7 +29,11 @@ record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
     /** An eviction that a cache repeats when a transaction has ended. */
     interface Repetition {
 
-        /** @param wasWithin whether the transaction is known to have been running when the cache was changed */
+        /**
+         * Repeats the eviction.
+         *
+         * @param wasWithin whether the transaction is known to have been running when the cache was changed
+         */
         void run(boolean wasWithin);
     }
 

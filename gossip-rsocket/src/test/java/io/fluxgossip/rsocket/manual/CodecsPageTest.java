@@ -230,11 +230,11 @@ class CodecsPageTest extends PageExamples {
                 .hasRootCauseInstanceOf(IOException.class);
     }
 
-    private static class Offer {
+    static class Offer {
         public String article = "secret";
     }
 
-    private static final class Discount extends Offer {
+    static final class Discount extends Offer {
         public int percent = 30;
     }
 
