@@ -25,6 +25,7 @@ class IsolationTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeStaysIsolatedAfterForgettingAllMembers() {
         cluster.partition("n5");
         cluster.advance(Duration.ofHours(3));

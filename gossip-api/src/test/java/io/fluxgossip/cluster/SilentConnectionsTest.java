@@ -14,6 +14,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,7 @@ class SilentConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6})
+    @Tag("slow")
     void outageHealsWithinEightSecondsAlthoughTheOldConnectionsStaySilent(int members) {
         for (int seconds = 4; seconds < 80; seconds += 3) {
             try (SimulatedCluster cluster = SimulatedCluster.of(members, seconds)) {

@@ -261,6 +261,7 @@ class ConfirmationsUnderChangeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void fewMembersAreAskedAndMoreOnlyIfThoseAreLate(boolean isSync) {
         Mode mode = isSync ? Mode.sync() : Mode.async(ofSeconds(1));
         try (SimulatedCluster cluster = large(mode)) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,6 +67,7 @@ class DepartedOwnersTest {
 
     @ParameterizedTest
     @MethodSource("topicsWithRoomForAbout2000")
+    @Tag("slow")
     void valuesOfAFailedOwnerGiveWayAndReturnWithIt(TopicSpec<String, String> spec) {
         List<Topic<String, String>> topics = cluster.topics(spec);
         connect(topics.get(0), "a", 1_500);

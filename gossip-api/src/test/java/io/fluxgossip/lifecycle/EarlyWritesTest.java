@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -358,6 +359,7 @@ class EarlyWritesTest {
         }
 
         @Test
+        @Tag("slow")
         void endlessPutAllDelaysLaterWritesForFiveSecondsAtMost() {
             Disposable feed =
                     topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
@@ -612,6 +614,7 @@ class EarlyWritesTest {
         }
 
         @Test
+        @Tag("slow")
         void closeDoesNotWaitForAnEndlessPutAllLongAfterTheCheck() {
             topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
             time.advanceTimeBy(ofSeconds(15));

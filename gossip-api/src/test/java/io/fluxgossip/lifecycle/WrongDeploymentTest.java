@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -410,6 +411,7 @@ class WrongDeploymentTest {
     }
 
     @Test
+    @Tag("slow")
     void witnessIsFoundAmongManyMembersThatCanReadTheTopic() {
         IntStream.range(0, 40).forEach(i -> cluster.add("feed" + i).topic(TEXTS));
         makeUnreadableForAServingMember();

@@ -85,6 +85,7 @@ class FullNodeTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void nodeThatHoldsLessThanAMemberIsNotReadyUntilThereIsRoom(Limit limit) {
         Topic<String, String> first = cluster.topics(SPEC).get(0);
         fill(first, "k", 3_000);

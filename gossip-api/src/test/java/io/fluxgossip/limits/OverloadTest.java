@@ -147,6 +147,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void writesThatFollowFromResultsFindRoomAtTheLimit() {
         CompletableFuture<?> chains =
                 onEventLoop(() -> flood(topic.put("first", "v").then(topic.put("second", "v"))));

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class MergingUnderChangeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 90})
+    @Tag("slow")
     void partitionWithDeparturesOnBothSidesLosesNoAddition(int minutes) {
         try (SimulatedCluster cluster = SimulatedCluster.of(5, 1, MergingUnderChangeTest::forgetsSoon)) {
             List<CounterTopic<String>> hits = cluster.topics(HITS.tombstoneTtl(ofMinutes(2)));
@@ -189,6 +191,7 @@ class MergingUnderChangeTest {
 
     @ParameterizedTest
     @CsvSource({"n1, 30", "n1, 700", "n2, 30", "n2, 700"})
+    @Tag("slow")
     void elementThatWasAddedJustBeforeAPartitionAndRemovedDuringItStaysRemoved(String remover, int seconds) {
         try (SimulatedCluster cluster = SimulatedCluster.of(5, 1)) {
             List<SetTopic<String, String>> groups = cluster.topics(GROUPS);

@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No well-formed message, whatever its content, makes the core throw, exceed its limits or stop answering. */
@@ -37,6 +38,7 @@ class LyingPeerTest {
     private static final long NEXT_HOUR = (TwoCores.NOW + 3_600_000) << Version.COUNTER_BITS;
 
     @Test
+    @Tag("slow")
     void noMessageMakesTheCoreThrowOrOutgrowItsLimits() {
         LongStream.range(0, 300).parallel().forEach(seed -> new Liar(seed).run());
     }

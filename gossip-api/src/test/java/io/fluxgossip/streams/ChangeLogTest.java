@@ -160,6 +160,7 @@ class ChangeLogTest {
     }
 
     @Test
+    @Tag("slow")
     void eachSubscriberEndsWithCurrentStateInAnyInterleaving() {
         long first = Long.getLong("gossip.seed", 1);
         System.err.println("feeds: seeds from " + first);

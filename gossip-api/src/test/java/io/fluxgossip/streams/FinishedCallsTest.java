@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +58,7 @@ class FinishedCallsTest {
 
     @ParameterizedTest
     @MethodSource("calls")
+    @Tag("slow")
     void endedCallHoldsNothingOfItsCaller(Function<Topic<String, String>, Publisher<?>> call, boolean isCutOff) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             if (isCutOff) {

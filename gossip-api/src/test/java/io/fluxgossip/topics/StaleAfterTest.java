@@ -319,6 +319,7 @@ class StaleAfterTest {
     }
 
     @Test
+    @Tag("slow")
     void survivorOfTwoStaysStaleAlsoAfterItHasForgottenTheOtherUnlessItMayBeAlone() {
         start(2);
         List<Boolean> withHolders = watch(topics.get(0), Ack.holders());
@@ -378,6 +379,7 @@ class StaleAfterTest {
 
     @ParameterizedTest
     @MethodSource("healthyClusters")
+    @Tag("slow")
     void constantWritesAndARollingUpdateRaiseNoAlarm(int nodes, Mode mode) {
         start(nodes, number -> SPEC.mode(mode));
         List<List<Boolean>> stale = new ArrayList<>(watchAll(Ack.holders()));
@@ -553,6 +555,7 @@ class StaleAfterTest {
 
     @ParameterizedTest
     @MethodSource("modes")
+    @Tag("slow")
     void checksSlowTheCatchingUpOnAThinLineByAtMostATenth(Mode mode) {
         assertThat(secondsToCatchUp(mode, true)).isLessThan(1.1 * secondsToCatchUp(mode, false));
     }

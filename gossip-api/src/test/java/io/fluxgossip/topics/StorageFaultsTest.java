@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class StorageFaultsTest {
     /** The disk stores about 10 MB a second, and the topic has 10 MB. */
     @ParameterizedTest
     @CsvSource({"1000, 3", "4000, 4", "8000, 5", "40000, 6"})
+    @Tag("slow")
     void journalStaysBoundedWhileWritesGoOnDuringRewrites(int writesPerSecond, int maxCopies) {
         int keys = 10_000;
         TopicSpec<String, String> spec =

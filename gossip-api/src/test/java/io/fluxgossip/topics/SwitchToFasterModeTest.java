@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -89,6 +90,7 @@ class SwitchToFasterModeTest {
 
     @ParameterizedTest
     @MethodSource("switches")
+    @Tag("slow")
     void earlierWritesArriveWithinRoundTripsOfTheSwitch(int members, Mode slow, Mode fast, Dissemination paths) {
         List<Topic<String, String>> topics = start(members, SPEC.mode(slow).dissemination(paths));
         topics.get(1).put("spread in part", "on").subscribe();

@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class TopologyInBothModesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Tag("slow")
     void lineInAsyncModeSendsNineTenthsOfItsEntriesBetweenNeighbours(long seed) {
         start(seed, LINE.mode(ASYNC));
 
@@ -228,6 +230,7 @@ class TopologyInBothModesTest {
     }
 
     @Test
+    @Tag("slow")
     void failuresAreDetectedAsFastAsWithoutATopology() {
         assertThat(meanMillisUntilFailed(LINE.mode(ASYNC))).isLessThan(1.05 * meanMillisUntilFailed(PLAIN.mode(ASYNC)));
     }

@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.h2.mvstore.MVStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -230,6 +231,7 @@ class MvStorageTest {
     }
 
     @Test
+    @Tag("slow")
     void flippedBitNeverYieldsCorruptRecord() throws IOException {
         byte[] whole = writeSome();
         SplittableRandom random = new SplittableRandom(1);

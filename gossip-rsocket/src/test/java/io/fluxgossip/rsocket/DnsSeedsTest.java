@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -102,6 +103,7 @@ class DnsSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void recordWithoutPortAndUnknownNameYieldNoSeed() {
         targets = List.of(new Address("shop-0.shop.test", 0), new Address("shop-1.shop.test", 7_401));
         assertThat(seeds("_gossip._tcp.shop.test").addresses().blockFirst(LIMIT))
@@ -115,6 +117,7 @@ class DnsSeedsTest {
     }
 
     @Test
+    @Tag("slow")
     void unavailableServiceDoesNotEndResolution() {
         targets = List.of(new Address(ROOT, 7_400), new Address("shop-1.shop.test", 7_401));
         assertThat(seeds("_gossip._tcp.shop.test").addresses().blockFirst(LIMIT))

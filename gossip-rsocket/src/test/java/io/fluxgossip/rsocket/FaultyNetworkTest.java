@@ -71,6 +71,7 @@ class FaultyNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void pausedNodeNeitherSendsNorReceivesAndCatchesUpAfterResume() {
         network.pause("b");
         a.put("k", "of a").block(Cluster.LIMIT);

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +50,7 @@ class GatewayTopologyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a-0", "b-0"})
+    @Tag("slow")
     void writeCrossesTwiceBeforeAndAfterTheCrashOfAGateway(String gateway) {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             cluster.node("n1").dispose();

@@ -15,6 +15,7 @@ import io.fluxgossip.model.Scope;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,7 @@ class LogLevelsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 20})
+    @Tag("slow")
     void rollingUpdateLogsNoWarning(int nodes) {
         start(nodes);
         for (int old = 1; old <= nodes; old++) {

@@ -12,6 +12,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class OldVolumeTest {
         "false, true, 595",
         "true, true, 595"
     })
+    @Tag("slow")
     void shortAbsenceFromAQuietTopicDoesNotWarn(boolean isUpgrade, boolean isCrash, int seconds) {
         isEarlierRelease = isUpgrade;
         Topic<String, String> topic = fill(SPEC);
@@ -126,6 +128,7 @@ class OldVolumeTest {
     }
 
     @Test
+    @Tag("slow")
     void shortAbsenceDoesNotWarnIfBatchesAreRarerThanHeartbeats() {
         TopicSpec<String, String> spec = SPEC.durable(Fsync.every(Duration.ofMinutes(50)));
         fill(spec);
@@ -136,6 +139,7 @@ class OldVolumeTest {
     }
 
     @Test
+    @Tag("slow")
     void quietTopicDoesNotWarnWhenItsLastWriteIsOlderThanSeveralHeartbeats() {
         fill(SPEC);
         cluster.advance(LONGER_THAN_A_HEARTBEAT.multipliedBy(2));

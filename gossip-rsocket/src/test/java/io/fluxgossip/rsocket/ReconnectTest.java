@@ -138,6 +138,7 @@ class ReconnectTest {
      * If the connection that loses the tie-break is closed before its welcome arrives, its node keeps dialling forever.
      */
     @Test
+    @Tag("slow")
     void diallingStopsAfterDuplicateConnectionIsClosed() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (Cluster cluster = new Cluster()) {

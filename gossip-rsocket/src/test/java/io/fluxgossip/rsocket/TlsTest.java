@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -108,6 +109,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void expiryOfIntermediateCertificateIsLoggedAndShownInGaugeAndHealth() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         Mono<Credentials> credentials = Mono.fromSupplier(() -> authority.credentials(

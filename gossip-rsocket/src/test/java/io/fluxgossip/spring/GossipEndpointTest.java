@@ -14,6 +14,7 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -52,6 +53,7 @@ class GossipEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void endpointShowsTheZonesOfThisNodeAndOfTheMembers() {
         exposed().withPropertyValues("fluxgossip.zone=east").run(context -> {
             GossipNode node = context.getBean(GossipNode.class);
@@ -168,6 +170,7 @@ class GossipEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void endpointShowsHealthAndTellsThatAValueIsUnreadable() {
         TopicSpec<String, Long> stock = TopicSpec.of("stock", Codec.utf8(), Codec.json(Long.class));
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {

@@ -237,6 +237,7 @@ class StartAndEndTest {
 
     @ParameterizedTest
     @CsvSource({"1200ms, fluxgossip.wait-until-ready=true", "300ms, fluxgossip.strict=true"})
+    @Tag("slow")
     void contextOfATestWaitsOnRequestOrIfItsNodeIsAboutToBegin(String joinTimeout, String property) {
         startAsTest("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.join-timeout=" + joinTimeout, property);
 
@@ -403,6 +404,7 @@ class StartAndEndTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void nodeThatIsHeldBackRefusesTrafficUntilItIsReleased(boolean doesApplicationRefuse) {
         Topic<String, String> prices = fillPeer("no number", 20);
         ConfigurableApplicationContext context = start("fluxgossip.strict=true");

@@ -82,6 +82,7 @@ class SketchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 5, 6})
+    @Tag("slow")
     void fewDifferencesTakeLessThanTwoSymbolsEach(int differences) {
         double mean = symbolsPerDifference(differences, 3_000);
         System.err.printf("sketch: %.3f symbols for each of %d differences%n", mean, differences);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +145,7 @@ class EntryTableTest {
     /** A reader gets keys that are never removed, while other keys are added and removed and arrays are replaced. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void concurrentReaderNeverMissesAHeldKey(boolean alike) {
         IntFunction<Bytes> key = alike ? EntryTableTest::collidingKey : EntryTableTest::key;
         int staying = 100;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ class CheckersTest {
     }
 
     @Test
+    @Tag("slow")
     void sameSeedGivesSameTrace() {
         Set<Feature> all = EnumSet.complementOf(EnumSet.of(Feature.WIPED_DISKS, Feature.LARGE_CLUSTER));
         List<String> first = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.fluxgossip.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -10,6 +11,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 class HeartbeatTest {
 
     @Test
+    @Tag("slow")
     void responseWithAHeartbeatEndsWithItsData() {
         try (RunningShop shop = RunningShop.start("")) {
             List<String> events = WebClient.create("http://127.0.0.1:" + shop.port())

@@ -236,6 +236,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("slow")
     void trustedCertificatePassesUnlessItExpiresSoon() throws Exception {
         PemFolder authority = new PemFolder(directory, "authority");
         GossipNode node = node("a", authority.options("a"));

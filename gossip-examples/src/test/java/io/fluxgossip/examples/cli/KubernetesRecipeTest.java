@@ -63,6 +63,7 @@ class KubernetesRecipeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void commandsConnectWithTheCertificateOfThePods(boolean keepsItsName) throws Exception {
         String wildcard = found("dnsNames: \\[\"(.*)\"]", "kubernetes/tls.yaml");
         String renamed =

@@ -103,6 +103,7 @@ class MaelstromPartitionTest {
      * connections.
      */
     @Test
+    @Tag("slow")
     void counterKeepsAddsFromBeforeRestart() {
         VirtualMaelstrom cluster = new VirtualMaelstrom(3, Duration.ofMillis(100), "--workload", "g-counter").start();
         cluster.advance(Duration.ofSeconds(2));

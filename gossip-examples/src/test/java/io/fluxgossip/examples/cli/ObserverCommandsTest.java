@@ -129,6 +129,7 @@ class ObserverCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void writesThatMembersCannotUseAreReported() {
         Topic<String, String> small = nodes.get(0)
                 .topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxKeys(1));
@@ -161,6 +162,7 @@ class ObserverCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void rightsApply() {
         assertFails(run("put flags k v --name reader"), 1, "reader has no right to write to topic 'flags'");
         assertFails(run("mode flags async --name reader --timeout 2s"), 1, "needs the right to write $modes");
@@ -270,6 +272,7 @@ class ObserverCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void anImportFailsIfAMemberRefusesAnyValue(@TempDir Path folder) throws IOException {
         nodes.get(0).topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxEntryBytes(100));
         String lines = "{'key':'a','value':'%s'}\n{'key':'b','value':'1'}".formatted("x".repeat(200));
@@ -358,6 +361,7 @@ class ObserverCommandsTest {
                 "{}|[1]\\n|''",
                 "on|two\\nlines\\n|''"
             })
+    @Tag("slow")
     void putWarnsOfASuspiciousValueAndWritesItUnchanged(
             String before, String text, String warning, @TempDir Path folder) throws IOException {
         run("put flags k " + before);

@@ -173,6 +173,7 @@ class PageTest {
      * Only one simulation runs at a time, so the second would time out if the first, which takes minutes, continued.
      */
     @Test
+    @Tag("slow")
     void simulationStopsWhenClientDisconnects() throws Exception {
         event("/simulation?nodes=500&runs=1000", "progress", done -> true);
         long start = System.nanoTime();

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
@@ -253,6 +254,7 @@ class NodeSettingsPagesTest {
 
     /** The proxy accepts each connection and closes it, as one does that has nothing behind it. */
     @Test
+    @Tag("slow")
     void firstInstanceBehindAProxyWaitsForTheTimeOfUnansweredSeeds() {
         DisposableServer proxy = TcpServer.create()
                 .host("127.0.0.1")

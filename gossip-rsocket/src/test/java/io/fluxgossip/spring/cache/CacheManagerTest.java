@@ -126,6 +126,7 @@ class CacheManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void settingsAndMetersOfCaffeineApply() {
         ApplicationContextRunner caching = Applications.autoConfigured().withPropertyValues("fluxgossip.caches=true");
         caching.withPropertyValues("spring.cache.type=none")

@@ -276,6 +276,7 @@ public class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void theSettingsOfTheLoadBalancerApplyToMembersWithoutATopicBean() {
         ConfigurableApplicationContext client = start(
                 "orders",
@@ -351,6 +352,7 @@ public class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void heartbeatFollowsTheFirstAndTheLastInstanceOfAService() {
         ConfigurableApplicationContext gateway = start("gateway", "gateway-1");
         HeartbeatMonitor monitor = new HeartbeatMonitor();

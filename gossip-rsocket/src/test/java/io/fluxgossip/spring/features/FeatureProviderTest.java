@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class FeatureProviderTest {
     }
 
     @Test
+    @Tag("slow")
     void providerIsStaleWhileAMemberIsMissingAndGoesOnServingItsValues() {
         Applications.autoConfigured()
                 .withPropertyValues(

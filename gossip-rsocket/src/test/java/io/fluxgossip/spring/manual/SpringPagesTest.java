@@ -165,6 +165,7 @@ class SpringPagesTest {
     }
 
     @Test
+    @Tag("slow")
     void propertiesOfTheSecurityPageAdmitAMemberWithTlsAndTheKey(@TempDir Path secret) throws IOException {
         CertificateAuthority authority = CertificateAuthority.named("shop");
         X509Bundle own = authority.issue("shop-1");
