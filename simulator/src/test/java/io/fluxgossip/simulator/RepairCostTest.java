@@ -36,7 +36,7 @@ class RepairCostTest {
     private final Simulation simulation = new Simulation(13);
     private final Costs costs = new Costs();
 
-    /** Counts the traffic of a repair: symbols of state sketches, and entries that were requested by version. */
+    /** Counts the traffic of a repair: symbols of state sketches, and entries that were streamed or requested. */
     private static final class Costs implements Observer {
         int symbols;
         int writes;
@@ -45,6 +45,7 @@ class RepairCostTest {
         public void streamed(NodeView at, NodeId from, Message.Piece piece) {
             symbols +=
                     piece instanceof Message.StateSymbols some ? some.symbols().size() : 0;
+            writes += piece instanceof Message.State state ? state.delta().entryCount() : 0;
         }
 
         @Override
