@@ -134,4 +134,25 @@ class EventsPageTest {
                 .subscribe(event -> handle(orders.get(event.id())));
         // docs end
     }
+
+    @Test
+    void replayGivesEarlierEventsSenderBySender() {
+        EventTopic<Order> asking = orders(node);
+        EventTopic<Order> answering = orders(other);
+        asking.payloads().subscribe(this::handle);
+        for (int number = 1; number <= 2; number++) {
+            asking.publish(new Order("question", number)).block(Cluster.LIMIT);
+            answering.publish(new Order("answer", number)).block(Cluster.LIMIT);
+            int published = 2 * number;
+            Cluster.await("the answer", () -> handled.size() == published);
+        }
+
+        List<String> senders = asking.replay()
+                .take(4)
+                .map(event -> event.sender().name())
+                .collectList()
+                .block(Cluster.LIMIT);
+
+        assertThat(senders).isIn(List.of("node", "node", "other", "other"), List.of("other", "other", "node", "node"));
+    }
 }
