@@ -71,4 +71,16 @@ class HistoryTransferTest {
 
         assertThat(allowance.tryTake(1_000)).isTrue();
     }
+
+    @Test
+    void valueWhoseDeleteIsPurgedDuringThePassIsNotSent() {
+        write("a", "b");
+        HistoryTransfer transfer = begin(new ByteAllowance(1_000));
+
+        replica.makeDormant(Objects.requireNonNull(
+                replica.write(new PendingWrite(Bytes.utf8("a"), null), 3, 0).entry()));
+        replica.purgeUpTo(3);
+
+        assertThat(read(transfer, 0, 1_000)).containsExactly("b2");
+    }
 }

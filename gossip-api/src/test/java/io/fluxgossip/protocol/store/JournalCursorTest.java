@@ -7,6 +7,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message.State;
@@ -14,7 +15,11 @@ import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reading a journal restores the entries that the replica held at the last append. */
 class JournalCursorTest {
@@ -158,5 +163,100 @@ class JournalCursorTest {
         assertThat(cursor.hasPendingRemovals()).isTrue();
         flush();
         assertThat(read().get(KEY)).isNull();
+    }
+
+    /** Receives about 1 MB, which takes several pieces. */
+    private void receiveLargeHistory() {
+        Bytes value = Bytes.utf8("v".repeat(10_000));
+        List<Entry> entries = LongStream.rangeClosed(1, 100)
+                .mapToObj(timestamp -> new Entry(Bytes.utf8("k" + timestamp), value, new Version(timestamp, B)))
+                .toList();
+        receive(new Run(B, 0, 100, entries));
+    }
+
+    @Test
+    void journalHasCaughtUpOnlyWhenTheLastPieceOfALargeHistoryIsStored() {
+        receiveLargeHistory();
+        BooleanSupplier hasCaughtUp = cursor.catchUpCondition();
+
+        journal.add(cursor.next(0));
+        cursor.onPieceStored();
+        assertThat(hasCaughtUp.getAsBoolean()).isFalse();
+
+        flush();
+        assertThat(hasCaughtUp.getAsBoolean()).isTrue();
+        assertThat(read().size()).isEqualTo(100);
+    }
+
+    @Test
+    void historyThatFindsThePieceFullIsInTheNextOne() {
+        write("v".repeat(300_000), 1);
+        receive(new Run(B, 0, 1, List.of(entryOfB("b", 1))));
+        flush();
+        assertThat(read().size()).isEqualTo(2);
+    }
+
+    @Test
+    void copyForAReopenedTopicHasAllPieces() {
+        receiveLargeHistory();
+        JournalReader reader = new JournalReader("t", new NodeId("a", 2));
+        cursor.copyTo(reader, 0);
+        assertThat(reader.replica().size()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k", "new key"})
+    void repairedWriteInARangeThatIsStoredIsJournaled(String key) {
+        write("old", 1);
+        receive(new Run(B, 0, 5, List.of()));
+        flush();
+
+        List<Update> updates = new ArrayList<>();
+        replica.apply(new Run(B, 2, 3, List.of(entryOfB(key, 3))), Long.MAX_VALUE, updates);
+        updates.forEach(cursor::rewindIfPassed);
+        flush();
+
+        assertThat(read().get(Bytes.utf8(key))).isEqualTo(entryOfB(key, 3));
+    }
+
+    @Test
+    void restoredEntriesCountAsStoredAndAreNotJournaledAgain() {
+        receive(new Run(B, 0, 1, List.of(entryOfB("first", 1))));
+        receive(new Run(B, 4, 5, List.of(entryOfB("after a gap", 5))));
+
+        cursor.markAllStored();
+
+        assertThat(cursor.storedUpTo(B)).isEqualTo(1);
+        flush();
+        assertThat(read().size()).isZero();
+    }
+
+    @Test
+    void manyKeysThatAreDeletedAndPurgedBeforeTheFlushAreNotRestored() {
+        receiveLargeHistory();
+        flush();
+        for (int key = 1; key <= 100; key++) {
+            Update deleted = replica.write(new PendingWrite(Bytes.utf8("k" + key), null), 100L + key, 0);
+            changed(List.of(deleted));
+            replica.makeDormant(Objects.requireNonNull(deleted.entry()));
+        }
+        replica.purgeUpTo(200);
+        flush();
+        assertThat(read().size()).isZero();
+    }
+
+    @Test
+    void discardedJournalLeavesNoWatermarkSoThatPeersSendAllAgain() {
+        write("1", 1);
+        receive(new Run(B, 0, 5, List.of()));
+        flush();
+        JournalReader reader = new JournalReader("t", new NodeId("a", 2));
+        journal.forEach(piece -> reader.read(piece, 0));
+
+        reader.discardAll();
+
+        assertThat(reader.replica().entryCount()).isZero();
+        assertThat(reader.replica().watermark(A)).isZero();
+        assertThat(reader.replica().watermark(B)).isZero();
     }
 }

@@ -28,6 +28,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica keeps its totals and checksums up to date, enforces its limits, and knows which writes peers lack. */
 class ReplicaTest {
@@ -344,5 +347,96 @@ class ReplicaTest {
 
     private static Digest digest(Map<NodeId, Long> watermarks) {
         return new Digest(new TreeMap<>(watermarks));
+    }
+
+    // Writes that have to be fetched again
+
+    @Test
+    void rewindRemovesLaterWritesAndLowersTheWatermark() {
+        Replica replica = replica(Limits.DEFAULT);
+        receive(replica, X, 1, "a", "v");
+        receive(replica, X, 2, "b", "v");
+        receive(replica, new Run(X, 2, 3, List.of(), List.of(new DormantTombstone(7, 3)), 0));
+
+        assertThat(replica.rewind(X, 1)).hasSize(1);
+
+        assertThat(replica.watermark(X)).isEqualTo(1);
+        assertThat(replica.entryCount()).isEqualTo(1);
+        replica.checkConsistency();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rewindRemovesTombstonesOfOtherNodesOnlyInAMergingTopic(boolean isMerging) {
+        Replica replica = replica(Limits.DEFAULT);
+        if (isMerging) {
+            replica.becomeMerging(cell -> false);
+        }
+        replica.write(new PendingWrite(Bytes.utf8("own"), null), 1, 0);
+        receive(replica, Y, 2, "absorbed", null);
+        receive(replica, Y, 3, "current", "v");
+        receive(replica, X, 4, "absorbing", "v");
+        assertThat(replica.isEndedCell(new Version(2, Y))).isEqualTo(isMerging);
+        assertThat(replica.isEndedCell(new Version(3, Y))).isFalse();
+
+        replica.rewind(X, 0);
+
+        assertThat(replica.containsVersion(new Version(1, SELF))).isTrue();
+        assertThat(replica.containsVersion(new Version(2, Y))).isEqualTo(!isMerging);
+        assertThat(replica.containsVersion(new Version(3, Y))).isTrue();
+    }
+
+    @Test
+    void fullMergingTopicAdmitsOnlyCellsThatReplaceOthersUpToItsLimitForEachWriter() {
+        Replica replica = replica(Limits.DEFAULT.withMaxKeys(1));
+        replica.becomeMerging(cell -> cell.origin().equals(Y));
+        replica.capacity().setPeerCount(1);
+        receive(replica, X, 1, "a", "v");
+
+        assertThat(receive(replica, X, 2, "b", "v").refusal()).isEqualTo(Refusal.TOPIC_FULL);
+        assertThat(receive(replica, Y, 3, "c", "v").refusal()).isEqualTo(Refusal.NONE);
+        assertThat(receive(replica, Y, 4, "d", "v").refusal()).isEqualTo(Refusal.NONE);
+        assertThat(receive(replica, Y, 5, "e", "v").refusal()).isEqualTo(Refusal.TOPIC_FULL);
+    }
+
+    @Test
+    void olderValueIsAcceptedOnceTheRefusalOfALostWriteIsForgotten() {
+        Replica replica = replica(Limits.DEFAULT.withMaxKeys(1));
+        receive(replica, X, 1, "a", "v");
+        receive(replica, X, 5, "b", "lost with its writer");
+        assertThat(replica.areRefusalsStale()).isFalse();
+        replica.onMembersChanged(List.of(), List.of(X));
+        assertThat(replica.areRefusalsStale()).isTrue();
+
+        replica.forgetRefused();
+        receive(replica, Y, 2, "a", null);
+
+        assertThat(receive(replica, Y, 3, "b", "older").applied()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 1"})
+    void absenceOfAnOldValueCountsAsADeleteUnlessANewerWriteWasRefused(boolean hasRefused, int applied) {
+        Replica replica = Replica.forRestore("t", SELF);
+        replica.setLimits(Limits.DEFAULT.withMaxEntryBytes(100));
+        replica.setMembers(new MemberKnowledge() {
+            @Override
+            public boolean isPresent(NodeId origin) {
+                return true;
+            }
+
+            @Override
+            public boolean mayHaveMissedDeletes() {
+                return true;
+            }
+        });
+        receive(replica, new Run(X, 0, 5, List.of(), List.of(), 5));
+        if (hasRefused) {
+            receive(replica, Y, 6, "k", "v".repeat(200));
+            replica.forgetRefused();
+        }
+
+        Entry old = new Entry(Bytes.utf8("k"), Bytes.utf8("v"), new Version(3, X));
+        assertThat(receive(replica, new Run(X, 2, 3, List.of(old))).applied()).isEqualTo(applied);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -108,5 +109,62 @@ class RestampingTest {
                 .singleElement()
                 .matches(tombstone -> tombstone.timestamp() == 30);
         assertThat(replica.histories()).doesNotContainKey(SELF);
+    }
+
+    private static long atSecond(long second) {
+        return (second * 1_000) << Version.COUNTER_BITS;
+    }
+
+    private void receiveFromOther(String key, long timestamp, boolean isOwned) {
+        Entry entry = new Entry(Bytes.utf8(key), Bytes.EMPTY, timestamp, OTHER, Lease.of(0, isOwned), Entry.NONE_SEEN);
+        replica.apply(
+                new Run(OTHER, replica.watermark(OTHER), timestamp, List.of(entry)), Long.MAX_VALUE, new ArrayList<>());
+    }
+
+    @Test
+    void restampedWriteStaysNewerThanTheValueThatItHasReplaced() {
+        receiveFromOther("k", atSecond(40), /* isOwned= */ false);
+        write("k", Bytes.EMPTY, atSecond(100));
+
+        replica.beginHistory(false, atSecond(50), atSecond(70), 0);
+
+        assertThat(held("k")).extracting(Entry::writtenMillis).isEqualTo(40_001L);
+    }
+
+    @Test
+    void copyOfAnOwnedValueOfAnotherNodeLosesToTheOwnersCopyAndEndsAfterAMinute() {
+        receiveFromOther("owned", atSecond(1_000), /* isOwned= */ true);
+        receiveFromOther("plain", atSecond(1_001), /* isOwned= */ false);
+
+        replica.beginHistory(false, atSecond(500), atSecond(700), 5);
+
+        assertThat(held("owned"))
+                .extracting(Entry::timestamp, Entry::lease)
+                .containsExactly(atSecond(240), new Lease(60_000, 60_005, /* owned= */ true, /* orphaned= */ false));
+        assertThat(held("plain")).extracting(Entry::timestamp, Entry::expires).containsExactly(atSecond(301), false);
+    }
+
+    @Test
+    void ofAnAbsentNodeOnlyTheOwnedValuesAreRemoved() {
+        receiveFromOther("owned", 100, /* isOwned= */ true);
+        receiveFromOther("plain", 101, /* isOwned= */ false);
+        replica.setMembers(JournalReader.NO_MEMBERS);
+
+        replica.beginHistory(false, LATEST, 70, 0);
+
+        assertThat(held("owned")).isNull();
+        assertThat(held("plain")).isNotNull();
+    }
+
+    @Test
+    void membersAreAskedForTheNewVersionOfARestampedWrite() {
+        Version kept = write("fine", Bytes.EMPTY, 10).version();
+        write("fine", Bytes.EMPTY, 11);
+        Version moved = write("late", Bytes.EMPTY, 100).version();
+
+        replica.beginHistory(false, LATEST, 70, 0);
+
+        assertThat(replica.heldWrites().afterRestamping(moved)).isEqualTo(new Version(30, NEXT));
+        assertThat(replica.heldWrites().afterRestamping(kept)).isEqualTo(kept);
     }
 }

@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.ByteAllowance;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
+import io.fluxgossip.protocol.message.Message.StateRequest;
+import io.fluxgossip.protocol.message.PieceReader;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pieces of a stream deliver the whole state once, for any piece size and with writes between the pieces. */
 class StateReaderTest {
@@ -133,5 +139,52 @@ class StateReaderTest {
 
     private static StateReader.Settings settings(int pieceBytes) {
         return new StateReader.Settings(pieceBytes, NO_LIMIT, now -> now, new ByteAllowance(1 << 20), passes -> true);
+    }
+
+    private void streamToPeer(PieceReader reader) {
+        State piece;
+        do {
+            piece = (State) reader.next(0);
+            applyAtPeer(piece.delta());
+            applyAtPeer(piece.beyondGaps());
+        } while (!piece.last());
+    }
+
+    /** No digest shows these writes, so no exchange would make up for them. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 60, 100, 200})
+    void writesAfterGapsArriveAlthoughTheyTakeSeveralPieces(int pieceBytes) {
+        for (long timestamp : List.of(2L, 4L, 6L, 7L, 8L, 9L)) {
+            receive(here, run(origin(1), timestamp - 1, timestamp, "k" + timestamp));
+        }
+
+        streamToPeer(reader(Digest.EMPTY, pieceBytes));
+
+        assertThat(there.size()).isEqualTo(6);
+    }
+
+    @Test
+    void recentEventsComeFirstFromTheLastOldOneAndAllOthersFollow() {
+        List<Entry> events = LongStream.rangeClosed(1, 9)
+                .mapToObj(millis -> new Entry(
+                        Bytes.utf8("e" + millis),
+                        Bytes.EMPTY,
+                        millis,
+                        origin(1),
+                        new Lease(100, 100 + millis),
+                        Entry.NONE_SEEN))
+                .toList();
+        receive(here, new Run(origin(1), 0, 9, events));
+        RecentFirstReader reader = new RecentFirstReader(
+                here,
+                new StateRequest("t", Digest.EMPTY, /* recentMillis= */ 3),
+                /* leaseMillis= */ 10,
+                (after, upTo) -> new StateReader("t", here, after, upTo, settings(1)));
+
+        applyAtPeer(reader.next(0).beyondGaps());
+        assertThat(there.liveEntries()).extracting(Entry::timestamp).containsExactly(6L);
+
+        streamToPeer(reader);
+        assertThat(there.size()).isEqualTo(9);
     }
 }
