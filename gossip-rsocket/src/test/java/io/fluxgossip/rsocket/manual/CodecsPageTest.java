@@ -230,10 +230,12 @@ class CodecsPageTest extends PageExamples {
                 .hasRootCauseInstanceOf(IOException.class);
     }
 
+    /** The type of a codec. */
     static class Offer {
         public String article = "secret";
     }
 
+    /** A subclass whose field that codec loses. */
     static final class Discount extends Offer {
         public int percent = 30;
     }
