@@ -40,7 +40,8 @@
             <configuration>
               <artifacts>
                 <artifact>
-                  <file>${project.basedir}/../target/gossip.jar</file>
+                  <!-- The GPG plugin cannot sign a file whose path has "..". -->
+                  <file>${maven.multiModuleProjectDirectory}/gossip-examples/target/gossip.jar</file>
                   <type>jar</type>
                 </artifact>
               </artifacts>
