@@ -77,11 +77,7 @@ final class FluxNode implements Node {
     @Override
     public ObjLongConsumer<String> counters(LongConsumer subscriber) {
         CounterTopic<String> topic = node.topic(TopicSpec.counter(NAME, Codec.utf8()));
-        topic.changes().subscribe(change -> {
-            if (change instanceof Change.Put<String, Long> put) {
-                subscriber.accept(put.value());
-            }
-        });
+        onPut(topic.changes(), subscriber::accept);
         return (key, delta) -> topic.add(key, delta).subscribe();
     }
 
@@ -116,11 +112,7 @@ final class FluxNode implements Node {
 
             @Override
             public void subscribe(Consumer<String> subscriber) {
-                topic.changes().subscribe(change -> {
-                    if (change instanceof Change.Put<String, Quote> put) {
-                        subscriber.accept(put.value().text());
-                    }
-                });
+                onPut(topic.changes(), quote -> subscriber.accept(quote.text()));
             }
         };
     }
@@ -154,11 +146,7 @@ final class FluxNode implements Node {
 
             @Override
             public void subscribe(Consumer<String> subscriber) {
-                topic.changes().subscribe(change -> {
-                    if (change instanceof Change.Put<String, String> put) {
-                        subscriber.accept(put.value());
-                    }
-                });
+                onPut(topic.changes(), subscriber);
             }
 
             @Override
@@ -171,6 +159,14 @@ final class FluxNode implements Node {
                 })::cancel;
             }
         };
+    }
+
+    private static <V> void onPut(Flux<Change<String, V>> changes, Consumer<V> subscriber) {
+        changes.subscribe(change -> {
+            if (change instanceof Change.Put<String, V> put) {
+                subscriber.accept(put.value());
+            }
+        });
     }
 
     @Override
