@@ -18,8 +18,8 @@ public final class NotReadyException extends GossipException {
     }
 
     /**
-     * Creates the error for a write on a strict node that is held back, or to a topic that
-     * cannot be read from the disk.
+     * Creates the error for a write on a strict node that is held back, or to a topic that cannot be read from the
+     * disk.
      *
      * @since 0.1.0
      */

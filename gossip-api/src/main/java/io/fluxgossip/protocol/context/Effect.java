@@ -161,8 +161,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The number of members that hold the same state of a watched topic has
-     * changed.
+     * The number of members that hold the same state of a watched topic has changed.
      *
      * @param members the number of members, including this node
      * @param holding the number of those that are known to have held exactly this node's current state

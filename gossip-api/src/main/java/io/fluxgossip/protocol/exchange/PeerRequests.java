@@ -233,7 +233,7 @@ final class PeerRequests {
         return dueTopics.onAnswered();
     }
 
-    /** Removes and returns the topics of which the exchange in progress fetches only the digest. */
+    /** Removes and returns the topics for which the exchange in progress fetches only the digest. */
     Set<String> takeDigestOnlyTopics() {
         Set<String> taken = digestOnlyTopics;
         digestOnlyTopics = Set.of();

@@ -149,16 +149,16 @@ public final class History {
         entries.remove(entry.timestamp());
     }
 
-    void addPass(HistoryTransfer transfer) {
+    void addTransfer(HistoryTransfer transfer) {
         transfers = Stream.concat(transfers.stream(), Stream.of(transfer)).toList();
     }
 
-    void removePass(HistoryTransfer transfer) {
+    void removeTransfer(HistoryTransfer transfer) {
         transfers = transfers.stream().filter(other -> !other.equals(transfer)).toList();
     }
 
     /**
-     * Offers an entry that a write with this timestamp has superseded to the passes, which may not have sent it yet.
+     * Offers an entry that a write with this timestamp has superseded to the transfers, which may still need it.
      */
     void onSuperseded(Entry entry, long byTimestamp) {
         for (int i = 0; i < transfers.size(); i++) {

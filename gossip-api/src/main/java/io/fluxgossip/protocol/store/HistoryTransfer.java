@@ -40,7 +40,7 @@ public final class HistoryTransfer {
         this.allowance = allowance;
         this.position = after;
         this.end = upTo;
-        history.addPass(this);
+        history.addTransfer(this);
     }
 
     /** Returns the end of the pass. It moves back if the watermark does. */
@@ -89,6 +89,6 @@ public final class HistoryTransfer {
 
     public void close() {
         releaseUpTo(end);
-        history.removePass(this);
+        history.removeTransfer(this);
     }
 }
