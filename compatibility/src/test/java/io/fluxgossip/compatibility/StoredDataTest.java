@@ -142,6 +142,7 @@ class StoredDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"c2d4ab5", "76dcdc2"})
+    @Tag("slow")
     void aDumpIsRestored(String version) throws IOException {
         assertRestored(Files.readString(DATA.resolve(version).resolve("n1.dump.jsonl")));
     }

@@ -89,6 +89,7 @@ class DepartedNodesTest {
      * A counter keeps the counts of 64 departed writers apart. That of a writer that has returned is not among them.
      */
     @Test
+    @Tag("slow")
     void aCounterIsExactAfterTwoShortPartitionsWithManyDeparturesBetweenThem() {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
             List<CounterTopic<String>> hits = cluster.topics(HITS);

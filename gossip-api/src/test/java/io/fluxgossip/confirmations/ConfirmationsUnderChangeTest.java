@@ -241,6 +241,7 @@ class ConfirmationsUnderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void steadyWritesThatAllConfirmOpenNoConnectionsOfTheWriter() {
         try (SimulatedCluster cluster = large(Mode.sync())) {
             Topic<String, String> topic = cluster.node("n7").topic(SPEC);
@@ -284,6 +285,7 @@ class ConfirmationsUnderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void nodesThatSubscribeAtOnceShareOneCollector() {
         try (SimulatedCluster cluster = large(Mode.sync())) {
             MessageTally tally = new MessageTally(message -> 1);

@@ -32,12 +32,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Tests the costs of {@code converged}, {@code heldBy} and {@code await} with many nodes, keys and calls. */
+@Tag("slow")
 class WaitingAtScaleTest {
 
     private static final TopicSpec<String, String> SPEC = TestNodes.SPEC;

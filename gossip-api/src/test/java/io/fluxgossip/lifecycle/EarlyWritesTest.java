@@ -582,6 +582,7 @@ class EarlyWritesTest {
         }
 
         @Test
+        @Tag("slow")
         void manyUpdatesRunOnceEachAndBeforeALaterWrite() {
             MergingTopic<String, Long> sums = node.topic(
                     TopicSpec.of("sums", Codec.utf8(), Codec.json(Long.class)).merging(Merges.max()));
@@ -598,6 +599,7 @@ class EarlyWritesTest {
         }
 
         @Test
+        @Tag("slow")
         void cancelledWritesReturnTheirPermitsAtOnce() {
             SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
             List<Throwable> failures = new CopyOnWriteArrayList<>();

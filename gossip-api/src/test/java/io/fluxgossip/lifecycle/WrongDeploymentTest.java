@@ -212,6 +212,7 @@ class WrongDeploymentTest {
 
     @ParameterizedTest
     @MethodSource("differentKinds")
+    @Tag("slow")
     void anotherKindShowsNothingAndHarmsNothing(Kind old, Kind next) {
         ReplicatedTopic kept = open(cluster.node("n2"), old, 0);
         open(cluster.node("n1"), old, 3);

@@ -159,6 +159,7 @@ class FullNodeTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void topicThatIsEquallyFullEverywhereBlocksOnlyASmallerNode(Limit limit) {
         List<String> names = List.of("n1", "n2", "n3", "n4");
         List<Topic<String, String>> topics = names.stream()

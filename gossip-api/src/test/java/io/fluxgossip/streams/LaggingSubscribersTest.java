@@ -27,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +105,7 @@ class LaggingSubscribersTest {
     }
 
     @Test
+    @Tag("slow")
     void subscribersOfCountersEndWithTheCurrentState() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             CounterTopic<String> topic =

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -139,6 +140,7 @@ class ReadyTest {
 
     @ParameterizedTest
     @ValueSource(ints = {20, 40})
+    @Tag("slow")
     void nodeThatStartsJustAfterACrashIsReadyInASecondWithWhatADistantHolderHolds(int members) {
         TopicSpec<String, String> spec =
                 TopicSpec.of("late", Codec.utf8(), Codec.utf8()).mode(Mode.async(Duration.ofMinutes(10)));

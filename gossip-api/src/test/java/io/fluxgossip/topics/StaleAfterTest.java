@@ -588,6 +588,7 @@ class StaleAfterTest {
 
     @ParameterizedTest
     @CsvSource({"30, true", "90, false"})
+    @Tag("slow")
     void lastInstanceIsStaleOnlyIfAnotherHasCrashedWithinTheHour(int minutesSinceCrash, boolean isStale) {
         start(3);
         cluster.crash("n3");

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that sixteen real nodes detect that they all hold the same state. */
+@Tag("slow")
 class AgreementTest {
 
     private static final int NODES = 16;

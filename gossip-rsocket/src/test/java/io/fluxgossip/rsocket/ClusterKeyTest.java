@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class ClusterKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void nodesWithSameKeyReplicateOverTls() {
         CertificateAuthority authority = CertificateAuthority.named("authority");
         GossipNode a = cluster.start("a", spec -> spec.tls(authority.tls("a")).secret(Keyring.of(OLD)));

@@ -15,9 +15,11 @@ import io.fluxgossip.testing.FaultyNetwork;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code whenHeldBy} and {@code explain} over real connections. */
+@Tag("slow")
 class ExplanationTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());

@@ -59,6 +59,7 @@ class FaultyNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void writesArriveDespiteLossAndLatency() {
         network.loss(0.5);
         network.latency(Duration.ofMillis(20));

@@ -83,6 +83,7 @@ class LogLevelsTest {
 
     @ParameterizedTest
     @CsvSource({"3, 0", "4, 4"})
+    @Tag("slow")
     void zoneWithTooManyHoldersIsAWarning(int holders, int warnings) {
         cluster.close();
         cluster = SimulatedCluster.of(holders, 42, node -> node.zone("a").maxLinks(1));

@@ -205,6 +205,7 @@ class OldVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"0, 3, true, 1", "0, 1, true, 0", "3, 0, true, 0", "0, 3, false, 0"})
+    @Tag("slow")
     void onlyAnOldVolumeInARunningClusterIsReported(
             int hoursIdle, int hoursStopped, boolean isClusterRunning, int warnings) {
         TopicSpec<String, String> spec = SPEC.tombstoneTtl(Duration.ofHours(2));

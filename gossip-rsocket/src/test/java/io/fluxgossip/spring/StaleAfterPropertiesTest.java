@@ -9,6 +9,7 @@ import io.fluxgossip.rsocket.LogLines;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,7 @@ class StaleAfterPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"holders", "holders-or-alone", "HOLDERS_OR_ALONE", "1", ""})
+    @Tag("slow")
     void instanceThatIsAloneFromItsStartIsChecked(String ack) {
         Applications.autoConfigured()
                 .withPropertyValues(

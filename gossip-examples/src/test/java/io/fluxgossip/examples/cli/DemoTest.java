@@ -22,6 +22,7 @@ import reactor.core.Disposable;
 class DemoTest {
 
     @Test
+    @Tag("slow")
     void demoPrintsPropagationTimeOfEachWrite() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Fleet fleet = new Fleet(UnaryOperator.identity())) {

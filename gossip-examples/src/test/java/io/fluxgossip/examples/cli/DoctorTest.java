@@ -222,6 +222,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("slow")
     void tlsOnOneSideOnlyIsReported() throws Exception {
         PemFolder authority = new PemFolder(directory, "authority");
         assertWrong(

@@ -385,6 +385,7 @@ class ObserverCommandsTest {
                 "x-UTF-16LE-BOM|[%s,%s]",
                 "UTF-16LE|%s%s"
             })
+    @Tag("slow")
     void importReadsWhatOtherToolsWriteAndWarnsOfUnknownFields(String charset, String layout, @TempDir Path folder)
             throws IOException {
         String text = layout.formatted(

@@ -246,6 +246,7 @@ class PageTest {
     }
 
     @Test
+    @Tag("slow")
     void exportWritesComparisonPageAndWaveSvg(@TempDir Path folder) throws Exception {
         assertThat(Main.commandLine().execute("export", "--runs", "2", folder.toString()))
                 .isZero();

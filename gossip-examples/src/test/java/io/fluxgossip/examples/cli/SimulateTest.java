@@ -339,6 +339,7 @@ class SimulateTest {
                 "--keys 5                               | --keys has no effect here: it needs more than one of",
                 "--dissemination flood --repair off --timers aligned | --timers has no effect here: it needs a rumor"
             })
+    @Tag("slow")
     void anOptionWithoutEffectIsNamedInAWarning(String line, String message) {
         json("--nodes 5 --runs 1 " + line);
         assertThat(err.toString()).startsWith("warning: " + message).hasLineCount(1);

@@ -22,10 +22,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
 /** Runs the examples of docs/reference/events.md on two nodes that have just started. */
+@Tag("slow")
 class EventsPageTest {
     private record Order(String item, int amount) {}
 

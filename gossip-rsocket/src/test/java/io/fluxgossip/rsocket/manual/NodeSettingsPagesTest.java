@@ -38,6 +38,7 @@ import reactor.netty.tcp.TcpServer;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Starts a node with each example of the reference that has settings, on a free port and without its seeds. */
+@Tag("slow")
 class NodeSettingsPagesTest {
 
     private static final Duration LIMIT = ofSeconds(20);
@@ -254,7 +255,6 @@ class NodeSettingsPagesTest {
 
     /** The proxy accepts each connection and closes it, as one does that has nothing behind it. */
     @Test
-    @Tag("slow")
     void firstInstanceBehindAProxyWaitsForTheTimeOfUnansweredSeeds() {
         DisposableServer proxy = TcpServer.create()
                 .host("127.0.0.1")

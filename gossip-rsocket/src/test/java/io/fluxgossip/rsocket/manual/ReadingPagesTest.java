@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -37,6 +38,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Runs the examples of the pages on streams, converged state, staleness and singletons, and those of diagnosis. */
+@Tag("slow")
 class ReadingPagesTest extends PageExamples {
 
     private final List<Object> applied = new ArrayList<>();

@@ -31,11 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Runs the examples of the pages on topics, merging topics, events, modes, durability, limits and guarantees. */
+@Tag("slow")
 class WritingPagesTest extends PageExamples {
 
     private record Order(String article, int count) {}

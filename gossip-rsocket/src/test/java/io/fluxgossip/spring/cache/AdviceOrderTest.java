@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -271,6 +272,7 @@ class AdviceOrderTest {
     }
 
     @Test
+    @Tag("slow")
     void updateStaysCachedAfterAnEarlierEvictionByAnotherInstance() {
         application(CacheFirst.class).run(context -> {
             Prices prices = context.getBean(Prices.class);

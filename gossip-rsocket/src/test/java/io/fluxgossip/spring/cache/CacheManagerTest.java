@@ -182,6 +182,7 @@ class CacheManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void anEvictionThatTheNodeHasNoRoomForArrivesWhenItHas() {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             GossipNode full = cluster.add("full", spec -> spec.heapBudget(100_000));
@@ -254,6 +255,7 @@ class CacheManagerTest {
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("slow")
     void loadThatReadsItsOwnKeyFailsAndLeavesTheKeyUsable() {
         Applications.autoConfigured()
                 .withPropertyValues("fluxgossip.caches=true")

@@ -163,6 +163,7 @@ class FeatureProviderTest {
     }
 
     @Test
+    @Tag("slow")
     void aContextThatIsStartedAgainProvidesTheFlagsAgain() {
         ApplicationContextRunner shop = Applications.autoConfigured()
                 .withPropertyValues("fluxgossip.features=flags", "spring.cloud.refresh.on-restart.enabled=false");

@@ -36,6 +36,7 @@ import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 /** Runs the beans of the reference, and those of the guide's page on zones. */
+@Tag("slow")
 class SpringPagesTest {
 
     private static final List<Address> NEAR = List.of(new Address("near", 1));
@@ -165,7 +166,6 @@ class SpringPagesTest {
     }
 
     @Test
-    @Tag("slow")
     void propertiesOfTheSecurityPageAdmitAMemberWithTlsAndTheKey(@TempDir Path secret) throws IOException {
         CertificateAuthority authority = CertificateAuthority.named("shop");
         X509Bundle own = authority.issue("shop-1");
