@@ -21,6 +21,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -182,6 +183,23 @@ class SavingsTest {
         }
 
         assertThat(comparisons.getSum()).isLessThan(10);
+    }
+
+    @Test
+    void writeThatAMemberLacksIsPushedByTheNodeThatWaits() {
+        cluster.latency(ofMillis(50));
+        List<Topic<String, byte[]>> topics = start(3, SYNC.mode(Mode.sync().repairEvery(ofHours(1))));
+        AtomicInteger convergedKeys = new AtomicInteger();
+        topics.get(0)
+                .converged(Ack.holders())
+                .subscribe(state -> convergedKeys.set(state.entries().size()));
+        putAll(topics.get(1), "old", 100, 1);
+        cluster.advance(ofSeconds(5));
+        cluster.cutSilently("n2", "n3");
+
+        putAll(topics.get(1), "new", 1, 1);
+
+        assertThat(cluster.runUntil(() -> convergedKeys.get() == 101)).isLessThan(ofMillis(500));
     }
 
     @Test

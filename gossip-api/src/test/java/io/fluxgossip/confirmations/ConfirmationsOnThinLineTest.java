@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,8 +167,9 @@ class ConfirmationsOnThinLineTest {
     }
 
     /** The first push of n1 is lost, and the others reach only n2 before n1 crashes. So no digest shows them. */
-    @Test
-    void leaveHandsOverWritesBehindAGap() {
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1_000})
+    void leaveHandsOverWritesBehindAGap(int keys) {
         TopicSpec<String, String> spec =
                 TopicSpec.of("t", Codec.utf8(), Codec.utf8()).mode(Mode.sync().repairEvery(ofSeconds(10)));
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(2))) {
@@ -181,7 +181,7 @@ class ConfirmationsOnThinLineTest {
             cluster.advance(ofMillis(10));
             cluster.loss(0);
             topics.get(0)
-                    .putAll(Flux.range(0, 300).map(key -> Map.entry("k" + key, "v")))
+                    .putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, "v")))
                     .subscribe();
             cluster.advance(ofMillis(3));
             cluster.crash("n1");
@@ -189,7 +189,7 @@ class ConfirmationsOnThinLineTest {
 
             cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
 
-            assertThat(topics.get(2).size()).isEqualTo(300);
+            assertThat(topics.get(2).size()).isEqualTo(keys);
         }
     }
 }

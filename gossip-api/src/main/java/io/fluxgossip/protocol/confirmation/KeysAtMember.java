@@ -154,24 +154,22 @@ final class KeysAtMember extends KeyProof {
     }
 
     /**
-     * Starts an exchange, unless a missing write lies behind a gap on this node, so that no digest shows it. Its writer
-     * may have crashed, so the writes that the member is known to lack are then pushed. A sample is only offered: if it
-     * overtook the other writes, its confirmation would say nothing about them.
+     * Pushes the writes that the member is known to lack, and otherwise starts an exchange. No digest shows a write
+     * behind a gap on this node, so a sample is offered in that case. It is not pushed: if it overtook the other
+     * writes, its confirmation would say nothing about them.
      */
     @Override
     public void repair(NodeId member, WriteTransfer transfer) {
-        if (missingWrites.values().stream().noneMatch(this::isBehindGap)) {
-            transfer.compare(member, topic);
-            return;
-        }
         List<HashedWrite> next = new ArrayList<>();
         while (!unrepaired.isEmpty() && next.size() < REPAIRED_WRITES) {
             next.add(unrepaired.remove());
         }
-        if (next.isEmpty()) {
+        if (!next.isEmpty()) {
+            transfer.push(member, topic, next);
+        } else if (missingWrites.values().stream().anyMatch(this::isBehindGap)) {
             transfer.offer(member, topic, sample());
         } else {
-            transfer.push(member, topic, next);
+            transfer.compare(member, topic);
         }
     }
 
