@@ -360,7 +360,7 @@ class EarlyWritesTest {
 
         @Test
         @Tag("slow")
-        void endlessPutAllDelaysLaterWritesForFiveSecondsAtMost() {
+        void endlessPutAllDoesNotStarveLaterWrites() {
             Disposable feed =
                     topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
             CompletableFuture<Version> later = topic.put("later", "v").toFuture();
@@ -374,7 +374,7 @@ class EarlyWritesTest {
         }
 
         @Test
-        void putAllOfAPublisherThatNeverPausesKeepsNoTurn() {
+        void putAllThatIsFedByItsOwnChangesDoesNotStarveLaterWrites() {
             Sinks.Many<Map.Entry<String, String>> feed = Sinks.many().unicast().onBackpressureBuffer();
             // Each write makes the publisher emit the next element, so one is always queued.
             Disposable echo = topic.changes(Watch.keys("k"))
