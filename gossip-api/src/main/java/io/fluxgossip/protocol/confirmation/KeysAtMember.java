@@ -154,9 +154,11 @@ final class KeysAtMember extends KeyProof {
     }
 
     /**
-     * Pushes the writes that the member is known to lack, and otherwise starts an exchange. No digest shows a write
-     * behind a gap on this node, so a sample is offered in that case. It is not pushed: if it overtook the other
-     * writes, its confirmation would say nothing about them.
+     * Pushes the writes that the member is known to lack. Otherwise the first timeout starts an exchange, and later
+     * ones offer a sample, since no digest shows writes behind a gap or those that a diverged member lacks.
+     *
+     * <p>A sample must not overtake the other writes, or its confirmation would be followed by a list of them all. So
+     * it is never pushed, and not offered before the member has had time to notice that a burst is arriving.
      */
     @Override
     public void repair(NodeId member, WriteTransfer transfer) {
@@ -166,14 +168,10 @@ final class KeysAtMember extends KeyProof {
         }
         if (!next.isEmpty()) {
             transfer.push(member, topic, next);
-        } else if (missingWrites.values().stream().anyMatch(this::isBehindGap)) {
+        } else if (wasLate) {
             transfer.offer(member, topic, sample());
         } else {
             transfer.compare(member, topic);
         }
-    }
-
-    private boolean isBehindGap(HashedWrite write) {
-        return write.version().timestamp() > replica.watermark(write.version().origin());
     }
 }
