@@ -50,6 +50,11 @@ final class Deliveries {
         return IntStream.range(0, written.length).filter(update -> written[update] != 0);
     }
 
+    /** Returns the number of updates that were not written within the time limit of the step. */
+    int unwritten() {
+        return written.length - (int) writtenUpdates().count();
+    }
+
     /** Returns the delays of the updates that have reached all subscribers. */
     Spread millis() {
         return new Spread(writtenUpdates()

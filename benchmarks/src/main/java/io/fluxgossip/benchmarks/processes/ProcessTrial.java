@@ -224,16 +224,25 @@ final class ProcessTrial implements AutoCloseable {
                 bytes / step.shortenedBy(shortening).count());
     }
 
-    /** Writes each key first. The first of two series of reads warms up the reader. */
+    /** A step ends early if its writer falls behind, so further steps write the remaining keys. */
+    private void writeEachKey() {
+        int end = next + Step.KEYS;
+        while (next < end) {
+            Deliveries deliveries = write(new Step(end - next, 2_000 * shortening, 1));
+            next -= deliveries.unwritten();
+        }
+    }
+
+    /** The first of two series of reads warms up the reader. */
     private Map<Figure, Double> measureReads() {
-        write(new Step(Step.KEYS, 2_000 * shortening, 1));
+        writeEachKey();
         ask(nodes - 1, Member.READ);
         return Map.of(Figure.READ, ask(nodes - 1, Member.READ) / 1e6);
     }
 
     /** Counts all processes, since the client's event loop and the server do most of the work. */
     private Map<Figure, Double> measureRemoteReads() {
-        write(new Step(Step.KEYS, 2_000 * shortening, 1));
+        writeEachKey();
         IntStream.range(0, 3).forEach(warmUp -> ask(nodes - 1, Member.READ_ONCE));
         double before = cpuMillis() - compilerMillis();
         ask(nodes - 1, Member.READ_ONCE);
