@@ -226,6 +226,7 @@
           </annotationProcessorPaths>
           <testExcludes>
             <testExclude>**/Sabotage*.java</testExclude>
+            <testExclude>**/LogLines.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

@@ -69,6 +69,11 @@
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Installs BlockHound before the first test, for all of them. -->
     <dependency>
       <groupId>io.projectreactor.tools</groupId>
@@ -127,7 +132,7 @@
     </resources>
 
     <plugins>
-      <!-- The seeds of storms and the sabotages serve the tests of gossip-api and of the simulator. -->
+      <!-- The tests of the other modules compile these fixtures too. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.bounds.Bound;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

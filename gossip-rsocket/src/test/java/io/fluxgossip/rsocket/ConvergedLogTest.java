@@ -9,6 +9,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.To;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.Scope;

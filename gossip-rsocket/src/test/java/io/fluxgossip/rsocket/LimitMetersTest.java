@@ -11,6 +11,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;

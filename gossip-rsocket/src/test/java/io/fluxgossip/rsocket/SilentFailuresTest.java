@@ -7,6 +7,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.testing.SimulatedCluster;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;

@@ -7,6 +7,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

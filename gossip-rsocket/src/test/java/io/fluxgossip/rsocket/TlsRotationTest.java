@@ -11,6 +11,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.tls.Tls;

@@ -9,6 +9,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.tls.Credentials;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.Metrics;
 import org.junit.jupiter.api.Test;

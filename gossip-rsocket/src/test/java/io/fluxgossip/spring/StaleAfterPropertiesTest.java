@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
-import io.fluxgossip.rsocket.LogLines;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

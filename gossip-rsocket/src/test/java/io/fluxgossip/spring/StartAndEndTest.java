@@ -10,7 +10,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.rsocket.LogLines;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.spring.features.GossipFeatureProvider;

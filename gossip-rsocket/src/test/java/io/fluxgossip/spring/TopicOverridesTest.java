@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.rsocket.LogLines;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,13 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<configuration>
+  <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} [%thread] %level %logger{1} - %msg%n</pattern>
+    </encoder>
+  </appender>
+  <!-- Simulated faults cause thousands of warnings. -Dgossip.log=info shows them. -->
+  <root level="${gossip.log:-error}">
+    <appender-ref ref="stderr"/>
+  </root>
+</configuration>
