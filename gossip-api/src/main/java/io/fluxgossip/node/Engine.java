@@ -326,7 +326,7 @@ public final class Engine implements Transport.Host, RandomPortListener {
     /** See {@link NodeInternals#checkConsistency}. If another thread runs the loop, the replicas are checked later. */
     void checkConsistency() {
         loop.submit(() -> core.topics().forEach(topic -> core.replica(topic).checkConsistency()));
-        loop.rethrowFailedAssertion();
+        loop.assertNoFailure();
     }
 
     /** In virtual time the loop is idle, so the result is complete on return. */

@@ -26,7 +26,7 @@ public interface NodeInternals {
     Set<NodeId> hiddenOwners();
 
     /**
-     * Checks the consistency of all replicas, and that no assertion has failed within the loop.
+     * Checks the consistency of all replicas, and that the library has not failed within the loop.
      *
      * @throws AssertionError if one of them has a fault
      */

@@ -163,6 +163,8 @@ public final class SimulatedCluster implements AutoCloseable {
      * @param own changes the settings of this node only
      */
     Mono<GossipNode> starting(String name, UnaryOperator<NodeSpec> own) {
+        NodeRun earlier = runs.get(name);
+        assert earlier == null || isConsistent(earlier);
         VirtualTime.Pause pause = new VirtualTime.Pause();
         VirtualTransport transport = new VirtualTransport(name, time, pause, network, listening);
         Scheduler scheduler = time.of(pause);
@@ -612,7 +614,8 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     /**
-     * Closes all nodes. If assertions are enabled ({@code -ea}), it first checks the internal consistency of each.
+     * Closes all nodes. If assertions are enabled ({@code -ea}), it first checks that each is consistent, and that
+     * the library has not failed on it. A restart checks the earlier run of its node in the same way.
      *
      * @throws AssertionError if the library has a fault that the check has found
      */
@@ -620,15 +623,15 @@ public final class SimulatedCluster implements AutoCloseable {
     public void close() {
         clock.dispose();
         try {
-            assert areNodesConsistent();
+            assert runs.values().stream().allMatch(SimulatedCluster::isConsistent);
         } finally {
             new ArrayList<>(running()).forEach(run -> run.node().dispose());
             advance(STEP);
         }
     }
 
-    private boolean areNodesConsistent() {
-        runs.values().forEach(run -> ((NodeInternals) run.node()).checkConsistency());
+    private static boolean isConsistent(NodeRun run) {
+        ((NodeInternals) run.node()).checkConsistency();
         return true;
     }
 

@@ -150,6 +150,21 @@ public final class Delivery implements Scheduler {
         }
     }
 
+    /**
+     * Runs code of the application. Within the loop its failure is only logged, so that a test does not take it for a
+     * fault of the library. A failed assertion may be either, and fails the test.
+     */
+    private void runApplicationCode(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error failure) {
+            if (failure instanceof AssertionError || !loop.isRunByCurrentThread()) {
+                throw failure;
+            }
+            SerialLoop.logFailure(failure);
+        }
+    }
+
     // Further threads
 
     /** Returns the application's scheduler, or else threads that serve only this purpose. */
@@ -178,7 +193,7 @@ public final class Delivery implements Scheduler {
             @Override
             public void run() {
                 if (unstarted.remove(this)) {
-                    work.run();
+                    runApplicationCode(work);
                 }
             }
         };
@@ -387,7 +402,7 @@ public final class Delivery implements Scheduler {
         private final @Nullable Executor threads;
 
         private final BooleanSupplier work;
-        private final Runnable runner = this::run;
+        private final Runnable runner = () -> runApplicationCode(this::run);
 
         /**
          * Number of requests that no finished run has served, up to a few. The thread that raises it from 0 starts the

@@ -190,9 +190,14 @@ public final class Loop {
         return serialLoop.isRunByCurrentThread();
     }
 
-    /** Throws the first failed assertion of a task. The loop has only logged it, as it does with every failure. */
-    public void rethrowFailedAssertion() {
-        serialLoop.rethrowFailedAssertion();
+    /** Keeps a fault of the library for {@link #assertNoFailure}. The caller logs it. */
+    public void recordFailure(Throwable fault) {
+        serialLoop.recordFailure(fault);
+    }
+
+    /** Throws an {@link AssertionError} if the library has failed within the loop, which has only been logged. */
+    public void assertNoFailure() {
+        serialLoop.assertNoFailure();
     }
 
     /** Makes {@link #checkWritable} fail from here on, because the node is leaving. */
@@ -380,7 +385,7 @@ public final class Loop {
             try {
                 effect.on(handler);
             } catch (Throwable fault) {
-                serialLoop.recordIfAssertion(fault);
+                serialLoop.recordFailure(fault);
                 LOG.error("{} could not carry out {}; the node goes on", id, effect, fault);
             }
         }

@@ -90,8 +90,8 @@ final class SerialLoop {
     /** The thread that is running a turn; null between turns. A thread only ever compares it with itself. */
     private @Nullable Thread runningThread;
 
-    /** The first assertion that has failed in a task; null if none has. */
-    private volatile @Nullable AssertionError failedAssertion;
+    /** The first failure of a task; null if there was none. */
+    private volatile @Nullable Throwable firstFailure;
 
     /**
      * Creates an idle loop.
@@ -315,21 +315,24 @@ final class SerialLoop {
         try {
             task.run();
         } catch (RuntimeException | Error fault) {
-            recordIfAssertion(fault);
+            recordFailure(fault);
             logFailure(fault);
         }
     }
 
-    void recordIfAssertion(Throwable fault) {
-        if (fault instanceof AssertionError assertion && failedAssertion == null) {
-            failedAssertion = assertion;
+    void recordFailure(Throwable fault) {
+        if (firstFailure == null) {
+            firstFailure = fault;
         }
     }
 
-    void rethrowFailedAssertion() {
-        AssertionError first = failedAssertion;
+    void assertNoFailure() {
+        Throwable first = firstFailure;
+        if (first instanceof AssertionError assertion) {
+            throw assertion;
+        }
         if (first != null) {
-            throw first;
+            throw new AssertionError("a task of the node has failed: " + first, first);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.fluxgossip.node.pipeline;
 
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Connections;
 import io.fluxgossip.node.connection.Session;
@@ -7,6 +9,7 @@ import io.fluxgossip.node.health.RefusedWrites;
 import io.fluxgossip.node.join.ReadyGate;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.ParkedCalls;
+import io.fluxgossip.node.loop.ThrottledLog;
 import io.fluxgossip.node.settings.Telemetry;
 import io.fluxgossip.protocol.Answered;
 import io.fluxgossip.protocol.GossipCore;
@@ -22,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -29,6 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Connects the protocol core of a node with the application and the network. It passes writes and the frames of peers
@@ -54,6 +60,8 @@ import reactor.core.publisher.Mono;
  */
 public final class Pipeline implements Effect.Handler {
 
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
+
     private final Loop loop;
     private final GossipCore core;
     private final Connections connections;
@@ -61,6 +69,7 @@ public final class Pipeline implements Effect.Handler {
     private final Telemetry telemetry;
     private final CallOrder callOrder;
     private final ParkedCalls parkedCalls;
+    private final ThrottledLog failedAnswerLog;
 
     /** Lists the topics after a name for a peer. */
     private final BiFunction<NodeId, String, TopicList> topicLists;
@@ -90,6 +99,7 @@ public final class Pipeline implements Effect.Handler {
         this.traffic = traffic;
         this.telemetry = telemetry;
         this.callOrder = new CallOrder(loop);
+        this.failedAnswerLog = new ThrottledLog(loop::now, LOG::error);
         this.parkedCalls = new ParkedCalls(loop, heapBudget);
     }
 
@@ -163,8 +173,7 @@ public final class Pipeline implements Effect.Handler {
         /** Request-response: the digests of the peer, answered with the entries that it lacks. */
         @Override
         public Mono<Message.Answer> exchange(Message.Exchange exchange) {
-            return session.admit(loop.background().internalCall(() -> answer(exchange)))
-                    .singleOrEmpty();
+            return session.admit(callForPeer(() -> answer(exchange))).singleOrEmpty();
         }
 
         private Message.Answer answer(Message.Exchange exchange) {
@@ -182,13 +191,25 @@ public final class Pipeline implements Effect.Handler {
         /** Request-stream: each piece is read from the store when the peer demands it. */
         @Override
         public Flux<Message.Piece> pieces(Message.Request request) {
-            return session.admit(loop.background()
-                    .internalCall(() -> core.pieces(session.peer(), request))
-                    .flatMapMany(reader -> loop.background()
-                            .internalCall(() -> reader.next(loop.now()))
+            return session.admit(callForPeer(() -> core.pieces(session.peer(), request))
+                    .flatMapMany(reader -> callForPeer(() -> reader.next(loop.now()))
                             .repeat()
                             .takeUntil(Message.Piece::last)
                             .doFinally(end -> loop.background().run(reader::close))));
+        }
+
+        private <T> Mono<T> callForPeer(Callable<T> work) {
+            return loop.background().internalCall(work).doOnError(this::reportIfFault);
+        }
+
+        /** The peer learns only that its request has failed. It may repeat the request, so the log is throttled. */
+        private void reportIfFault(Throwable failure) {
+            if (!(failure instanceof GossipException)) {
+                loop.recordFailure(failure);
+                failedAnswerLog.write(
+                        loop.id() + " could not answer " + session.peer() + "; the node goes on",
+                        line -> LOG.error(line, failure));
+            }
         }
 
         /**

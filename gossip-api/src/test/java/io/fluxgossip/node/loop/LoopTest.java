@@ -22,7 +22,7 @@ class LoopTest {
     void callWithinTheLoopPasses() {
         loop.run(loop::requestStatusCheck);
 
-        assertThatCode(loop::rethrowFailedAssertion).doesNotThrowAnyException();
+        assertThatCode(loop::assertNoFailure).doesNotThrowAnyException();
     }
 
     @Test
@@ -31,6 +31,6 @@ class LoopTest {
 
         loop.run(other::requestStatusCheck);
 
-        assertThatThrownBy(loop::rethrowFailedAssertion).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(loop::assertNoFailure).isInstanceOf(AssertionError.class);
     }
 }
