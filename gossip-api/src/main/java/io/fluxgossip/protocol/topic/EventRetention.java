@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.topic;
 
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Update;
@@ -29,6 +30,9 @@ record EventRetention(KeptEvents events, Replica replica) implements Retention {
         events.onMembersChanged();
         return List.of();
     }
+
+    @Override
+    public void onModeSwitched(Mode mode) {}
 
     @Override
     public void onClockChecked() {}

@@ -378,6 +378,7 @@ public final class OpenTopic {
     public void switchTo(Mode next) {
         mode = next;
         adaptiveWindow.reset();
+        retention.onModeSwitched(next);
     }
 
     /** Returns the strategy that selects the receivers of pushes in the current mode. */

@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.topic;
 
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Update;
@@ -22,6 +23,8 @@ sealed interface Retention permits StateRetention, EventRetention {
 
     /** Handles arrivals and departures, and returns the values that they have hidden or shown. */
     List<Update> onMembersChanged();
+
+    void onModeSwitched(Mode mode);
 
     /** Called when the wall clock may have been set or corrected. */
     void onClockChecked();

@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
@@ -81,6 +82,11 @@ final class StateRetention implements Retention {
             droppedValues.scheduleIfDue();
         }
         return updates;
+    }
+
+    @Override
+    public void onModeSwitched(Mode mode) {
+        tombstones.onModeSwitched(mode);
     }
 
     @Override

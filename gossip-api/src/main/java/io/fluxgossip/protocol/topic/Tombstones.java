@@ -1,6 +1,7 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -22,6 +23,9 @@ import java.util.Iterator;
  *   <li><i>Purged</i>: it is removed when it is older than {@code tombstoneTtl}. The <i>GC watermark</i> is the
  *       timestamp up to which deletes may have been purged.
  * </ol>
+ *
+ * <p>A purged delete is not passed on. So in async mode a tombstone stays for at least 16 intervals, whatever {@code
+ * tombstoneTtl} is.
  *
  * <p>If there are too many for {@code maxTombstones}, the oldest move on earlier. Purging does not wait for other
  * members, so a member may miss a delete and send the old value again. This class also tracks when that is
@@ -50,6 +54,9 @@ public final class Tombstones {
     /** Time after a delete, or after the return of a member, by which all members are assumed to have compared. */
     private static final long CONVERGENCE_MILLIS = 600_000;
 
+    /** Number of intervals in which exchanges alone carry a delete to all members. */
+    private static final int SPREADING_INTERVALS = 16;
+
     private final CoreContext context;
     private final TopicConfig config;
     private final Replica replica;
@@ -71,6 +78,14 @@ public final class Tombstones {
     /** The time until which {@link #mayHaveMissedDeletes} is true. */
     private long missedUntilMillis;
 
+    /** The age at which tombstones are purged. After a switch it may still be that of a slower mode. */
+    private long ttlMillis;
+
+    private Mode mode;
+
+    /** Shortens {@link #ttlMillis} when the deletes from before a switch have spread. */
+    private final TaskScheduler.Task endOfSwitch;
+
     /** A tombstone with its key, and the time of its arrival on this node. */
     private record KeyedTombstone(Entry entry, long sinceMillis) {}
 
@@ -79,6 +94,33 @@ public final class Tombstones {
         this.config = config;
         this.replica = replica;
         this.check = context.garbageCollection().task(this::collectGarbage);
+        this.endOfSwitch = context.garbageCollection().task(this::adoptTtlOfMode);
+        this.mode = config.mode();
+        this.ttlMillis = ttlOfModeMillis();
+    }
+
+    /** A slower mode prolongs the retention at once. A faster one first gets the time to spread the earlier deletes. */
+    void onModeSwitched(Mode next) {
+        mode = next;
+        endOfSwitch.cancel();
+        if (ttlOfModeMillis() >= ttlMillis) {
+            ttlMillis = ttlOfModeMillis();
+        } else {
+            endOfSwitch.runIn(Math.max(ttlOfModeMillis(), spreadingMillis()));
+        }
+    }
+
+    private void adoptTtlOfMode() {
+        ttlMillis = ttlOfModeMillis();
+        collectGarbage();
+    }
+
+    private long ttlOfModeMillis() {
+        return Math.max(config.tombstoneTtl().toMillis(), mode.pushes() ? 0 : spreadingMillis());
+    }
+
+    private long spreadingMillis() {
+        return SPREADING_INTERVALS * mode.interval().toMillis();
     }
 
     /** Tracks a new tombstone, of a delete or of an expired value. Purges it at once if it is already too old. */
@@ -95,10 +137,10 @@ public final class Tombstones {
     }
 
     /**
-     * Returns the wall-clock time before which deletes are purged: {@code tombstoneTtl} ago, rounded down to a step.
+     * Returns the wall-clock time before which deletes are purged: {@link #ttlMillis} ago, rounded down to a step.
      */
     private long purgeCutoffMillis() {
-        long exactMillis = context.wallMillis() - config.tombstoneTtl().toMillis();
+        long exactMillis = context.wallMillis() - ttlMillis;
         return Math.max(0, exactMillis - Math.floorMod(exactMillis, stepMillis()));
     }
 
@@ -122,7 +164,7 @@ public final class Tombstones {
     }
 
     private long stepMillis() {
-        return Math.max(1, config.tombstoneTtl().toMillis() / STEPS_PER_TTL);
+        return Math.max(1, ttlMillis / STEPS_PER_TTL);
     }
 
     /** Runs the check: makes the due tombstones dormant, and purges the old ones, one batch of each. */
@@ -166,7 +208,7 @@ public final class Tombstones {
     /** Returns the wall-clock time from which {@link #purgeCutoffMillis} is at least this time. */
     private long whenCutoffReaches(long millis) {
         long nextStepMillis = millis + Math.floorMod(-millis, stepMillis());
-        return nextStepMillis + Math.min(config.tombstoneTtl().toMillis(), Long.MAX_VALUE / 2);
+        return nextStepMillis + Math.min(ttlMillis, Long.MAX_VALUE / 2);
     }
 
     /** Brings the next purge forward if the wall clock has been set ahead. */
@@ -181,6 +223,7 @@ public final class Tombstones {
     }
 
     void close() {
+        endOfSwitch.cancel();
         check.cancel();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Limits;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
@@ -22,6 +23,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A tombstone becomes dormant after a while, and is purged when its lifetime ends or there are too many. */
 class TombstonesTest {
@@ -256,5 +259,36 @@ class TombstonesTest {
         node.collectAt(TTL + 10_002);
         assertThat(node.replica.dormantCount()).isZero();
         node.armed();
+    }
+
+    @Test
+    void deleteInAsyncModeIsKeptForSixteenIntervals() {
+        Node node = new Node(TOPIC.withMode(Mode.async(Duration.ofMillis(TTL))));
+        node.delete("k");
+
+        node.collectAt(16 * TTL - 1);
+        assertThat(node.replica.dormantCount()).isOne();
+
+        node.collectAt(17 * TTL);
+        assertThat(node.replica.dormantCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1000, 160000", "true, 20000, 320000", "false, 20000, 320000"})
+    void fasterModeGetsTheTimeToSpreadEarlierDeletes(boolean pushes, long intervalMillis, long keptMillis) {
+        Duration interval = Duration.ofMillis(intervalMillis);
+        Node node = new Node(TOPIC);
+        node.tombstones.onModeSwitched(Mode.async(Duration.ofHours(1)));
+        node.delete("k");
+        node.collectAt(10 * TTL);
+
+        node.tombstones.onModeSwitched(pushes ? Mode.sync().repairEvery(interval) : Mode.async(interval));
+
+        node.collectAt(10 * TTL + keptMillis - 1);
+        node.context.garbageCollection().run();
+        assertThat(node.replica.dormantCount()).isOne();
+        node.at(10 * TTL + keptMillis);
+        node.context.garbageCollection().run();
+        assertThat(node.replica.dormantCount()).isZero();
     }
 }
