@@ -44,6 +44,9 @@ public final class Session {
     private final RateLimiter limiter;
     private volatile long lastReceivedMillis;
 
+    /** Whether a message has ended since the last part. Times cannot tell: on a fast line both share a millisecond. */
+    private volatile boolean isBetweenMessages = true;
+
     // Written only by the thread of the connection.
     private volatile long lastPartMillis;
     private long partReportMillis;
@@ -75,11 +78,13 @@ public final class Session {
 
     public void recordMessageReceived(long nowMillis) {
         lastReceivedMillis = nowMillis;
+        isBetweenMessages = true;
     }
 
     /** Records a part of a message, and returns whether it is time to report that to the core. */
     public boolean recordPartReceived(long nowMillis) {
-        if (lastReceivedMillis > lastPartMillis) {
+        if (isBetweenMessages) {
+            isBetweenMessages = false;
             messagesInParts.incrementAndGet();
         }
         lastPartMillis = nowMillis;
