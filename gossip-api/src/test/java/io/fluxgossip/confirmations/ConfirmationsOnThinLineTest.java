@@ -14,8 +14,10 @@ import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -163,6 +165,31 @@ class ConfirmationsOnThinLineTest {
                     .subscribe();
 
             assertThat(cluster.runUntil(() -> topics.get(7).size() == 2_000)).isLessThan(ofMinutes(2));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8000, 2000, 100", "16000, 600, 1", "16000, 1000, 1"})
+    void convergedFollowsTheDataOverAThinLineWithinSeconds(int bytesPerSecond, int keys, int valueBytes) {
+        for (int seed = 1; seed <= 3; seed++) {
+            try (SimulatedCluster cluster = SimulatedCluster.of(8, seed)) {
+                List<Topic<String, byte[]>> topics = cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.bytes()));
+                cluster.advance(ofSeconds(5));
+                Set<Object> confirmed = new HashSet<>();
+                topics.forEach(topic -> topic.converged(Ack.holders())
+                        .filter(state -> state.entries().size() == keys)
+                        .subscribe(state -> confirmed.add(topic)));
+                cluster.advance(ofSeconds(9));
+                cluster.bandwidth("n8", bytesPerSecond);
+
+                topics.get(0)
+                        .putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, new byte[valueBytes])))
+                        .subscribe();
+                cluster.runUntil(() -> topics.get(7).size() == keys);
+
+                assertThat(cluster.runUntil(() -> confirmed.size() == topics.size()))
+                        .isLessThan(ofSeconds(15));
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Proves by keys that a member holds the writes of this node. The missing writes are listed in requests until the
@@ -25,6 +26,9 @@ import java.util.List;
  * them is the newest, so the others have usually arrived by then, and are listed once, unless the checksums of the
  * states are equal by then. A list that would be bulk also waits for such a sample, unless the member has kept up with
  * bulk before.
+ *
+ * <p>A handover does not wait for writes to arrive by themselves, so it needs no further samples: once the member is
+ * behind, pushes and lists of the pushed writes alternate.
  */
 final class KeysAtMember extends KeyProof {
 
@@ -35,6 +39,9 @@ final class KeysAtMember extends KeyProof {
 
     /** Number of writes that one repair pushes at most. */
     private static final int REPAIRED_WRITES = DigestRequest.Writes.MOST;
+
+    /** Factor by which each confirmation raises {@link #maxListed}. */
+    private static final int LIST_GROWTH = 4;
 
     /** The largest request that the member may be sent next. */
     private enum Allowance {
@@ -49,6 +56,12 @@ final class KeysAtMember extends KeyProof {
 
     /** Whether a list of the running proof has timed out. */
     private boolean wasLate;
+
+    /** Largest number of writes in a list. It is low after a list has had no answer in time. */
+    private int maxListed = Integer.MAX_VALUE;
+
+    /** Number of missing writes when the running proof last handed some over; empty if it has not. */
+    private OptionalInt missingAtHandover = OptionalInt.empty();
 
     /** Whether a proof has had bulk to confirm since the member was last late. */
     private boolean hasKeptUpWithBulk;
@@ -80,6 +93,7 @@ final class KeysAtMember extends KeyProof {
         }
         hasKeptUpWithBulk |= missingWrites.size() >= BULK_WRITES;
         wasLate = false;
+        missingAtHandover = OptionalInt.empty();
         unrepaired.clear();
     }
 
@@ -107,11 +121,28 @@ final class KeysAtMember extends KeyProof {
             wasLate = true;
             removeWritesNoLongerHeld();
         }
+        if (missingAtHandover.isPresent()) {
+            return listRequest(number, KeyComparison.firstThatFit(firstMissing(REPAIRED_WRITES), maxBytes));
+        }
         boolean isSample = needsSample();
         allowance = Allowance.SAMPLE;
         return isSample
                 ? checksumRequest(number, KeyComparison.firstThatFit(sample(), maxBytes))
-                : listRequest(number, KeyComparison.firstThatFit(missingWrites.values(), maxBytes));
+                : listRequest(number, KeyComparison.firstThatFit(firstMissing(maxListed), maxBytes));
+    }
+
+    private List<HashedWrite> firstMissing(int count) {
+        return missingWrites.values().stream().limit(count).toList();
+    }
+
+    /** Copies of a list would fill the line that delays its answer, so a sample takes its place. */
+    @Override
+    public boolean tryWithdraw(ReceiptRequest unanswered) {
+        if (unanswered.writes().size() <= SAMPLE_WRITES || missingAtHandover.isPresent()) {
+            return false;
+        }
+        maxListed = SAMPLE_WRITES;
+        return true;
     }
 
     private boolean needsSample() {
@@ -126,6 +157,7 @@ final class KeysAtMember extends KeyProof {
     void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings) {
         if (receipt == Receipt.HELD) {
             allowance = Allowance.ANY_LIST;
+            maxListed = (int) Math.min(Integer.MAX_VALUE, (long) LIST_GROWTH * maxListed);
         }
         if (request.ranges() == null) {
             unrepaired.clear();
@@ -167,11 +199,19 @@ final class KeysAtMember extends KeyProof {
             next.add(unrepaired.remove());
         }
         if (!next.isEmpty()) {
-            transfer.push(member, topic, next);
+            transfer.pushOrOffer(member, topic, next);
         } else if (wasLate) {
             transfer.offer(member, topic, sample());
         } else {
             transfer.compare(member, topic);
         }
+    }
+
+    @Override
+    public boolean handOver(NodeId member, WriteTransfer transfer) {
+        OptionalInt before = missingAtHandover;
+        missingAtHandover = OptionalInt.of(missingWrites.size());
+        transfer.push(member, topic, unrepaired.isEmpty() ? firstMissing(REPAIRED_WRITES) : unrepaired);
+        return !missingAtHandover.equals(before);
     }
 }

@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.StreamSupport;
 
-/** The {@link CatchUp} in which peers receive what this node held at the start, for a {@link Handover}. */
+/**
+ * The {@link CatchUp} in which peers receive what this node held at the start, for a {@link Handover}. An observer hands
+ * over only its own writes, since members accept no others from it.
+ */
 final class OutboundCatchUp extends CatchUp {
 
     /**
@@ -19,6 +22,7 @@ final class OutboundCatchUp extends CatchUp {
     private static final long MAX_PAUSE_MILLIS = 250;
 
     private final KnownNodes nodes;
+    private final boolean isObserver;
     private final Fingerprint startFingerprint;
     private final Digest startDigest;
 
@@ -28,11 +32,17 @@ final class OutboundCatchUp extends CatchUp {
             QuorumMembers quorumMembers,
             KnownNodes nodes,
             WriteTransfer transfer,
-            Poll keys) {
+            Poll keys,
+            boolean isObserver) {
         super(wait, waits, quorumMembers, transfer, keys);
         this.nodes = nodes;
+        this.isObserver = isObserver;
         startFingerprint = replica.fingerprint();
-        startDigest = replica.digest();
+        startDigest = replica.digest().where((origin, watermark) -> handsOverWritesOf(origin));
+    }
+
+    private boolean handsOverWritesOf(NodeId origin) {
+        return !isObserver || origin.life().equals(topic.writer().life());
     }
 
     /** Equal states help only if they are not older than the start. */
@@ -66,7 +76,7 @@ final class OutboundCatchUp extends CatchUp {
 
     @Override
     boolean needsComparison(PeerState state) {
-        return !replica.holdsEvents() && !state.showsNoDifference();
+        return !isObserver && !replica.holdsEvents() && !state.showsNoDifference();
     }
 
     /** A peer that is full shows that by its digest, or by its receipt. */
@@ -101,6 +111,7 @@ final class OutboundCatchUp extends CatchUp {
         }
         Digest digest = Objects.requireNonNull(state.digest());
         return OptionalLong.of(StreamSupport.stream(replica.liveEntries().spliterator(), false)
+                .filter(entry -> handsOverWritesOf(entry.origin()))
                 .filter(entry -> entry.timestamp() > digest.watermark(entry.origin()))
                 .count());
     }

@@ -121,6 +121,11 @@ final class ProofWithCollection implements StateProof {
     }
 
     @Override
+    public boolean tryWithdraw(ReceiptRequest unanswered) {
+        return proof.tryWithdraw(unanswered);
+    }
+
+    @Override
     public boolean needsDigest() {
         return proof.needsDigest();
     }

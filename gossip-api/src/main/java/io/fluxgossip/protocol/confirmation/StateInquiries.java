@@ -70,6 +70,16 @@ final class StateInquiries {
         PROVEN
     }
 
+    /** What a poll wants of the members besides their answers. */
+    private enum Purpose {
+        /** Nothing: writes arrive as the mode sends them, and only late ones are repaired. */
+        CONFIRMATION,
+        /** The result of a {@link Collector}. */
+        COLLECTION,
+        /** That they receive the missing writes at once, whatever the mode. */
+        HANDOVER
+    }
+
     /** @param isCollector whether the member is also asked for the receipts of all others */
     record Subject(String topic, InquiryDirection direction, boolean isCollector, NodeId member) {}
 
@@ -101,26 +111,33 @@ final class StateInquiries {
 
     /** Returns a poll whose answers apply to the state at the time at which a member is asked, or to a later one. */
     Poll poll(TopicWaits topic, InquiryDirection direction, Runnable onChange) {
-        return new StatePoll(topic, direction, /* isCollection= */ false, onChange);
+        return new StatePoll(topic, direction, Purpose.CONFIRMATION, onChange);
+    }
+
+    /** Returns a poll that sends the members what they lack, without waiting for timeouts or exchanges. */
+    Poll handover(TopicWaits topic, Runnable onChange) {
+        return new StatePoll(topic, InquiryDirection.MEMBER_HOLDS_OURS, Purpose.HANDOVER, onChange);
     }
 
     /** Returns a poll that also requests the result of a {@link Collector}. */
     StatePoll collection(TopicWaits topic, InquiryDirection direction, Runnable onChange) {
-        return new StatePoll(topic, direction, /* isCollection= */ true, onChange);
+        return new StatePoll(topic, direction, Purpose.COLLECTION, onChange);
     }
 
     /** A poll about the whole state of a topic. */
     final class StatePoll extends Poll {
         private final TopicWaits topic;
+        private final Purpose purpose;
         private final Function<NodeId, Subject> subjects;
 
         /** The receipts that came with the last confirmation of a collector; null if none did. */
         private @Nullable MemberReceipts collected;
 
-        private StatePoll(TopicWaits topic, InquiryDirection direction, boolean isCollection, Runnable onChange) {
+        private StatePoll(TopicWaits topic, InquiryDirection direction, Purpose purpose, Runnable onChange) {
             super(onChange);
             this.topic = topic;
-            this.subjects = member -> new Subject(topic.open.name(), direction, isCollection, member);
+            this.purpose = purpose;
+            this.subjects = member -> new Subject(topic.open.name(), direction, purpose == Purpose.COLLECTION, member);
         }
 
         @Nullable
@@ -217,6 +234,18 @@ final class StateInquiries {
             return question == null ? Receipt.NO_ANSWER : question.receipt();
         }
 
+        private boolean isUnanswered() {
+            return question != null && receipt() == Receipt.NO_ANSWER;
+        }
+
+        private boolean isBehind() {
+            return receipt() == Receipt.BEHIND || receipt() == Receipt.GAP;
+        }
+
+        private boolean isHandover() {
+            return waitingPolls().anyMatch(poll -> poll.purpose == Purpose.HANDOVER);
+        }
+
         private boolean isAwaited() {
             return polls.containsValue(Phase.WAITING) || polls.containsValue(Phase.PROVING);
         }
@@ -306,6 +335,10 @@ final class StateInquiries {
             return polls.keySet().stream().filter(poll -> polls.get(poll) != Phase.PROVEN);
         }
 
+        private void reportProgress() {
+            waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+        }
+
         /** Passes on the reason for a delay. */
         private void report(Receipt reason) {
             waitingPolls().forEach(poll -> poll.record(member, reason));
@@ -343,8 +376,10 @@ final class StateInquiries {
             if (proof.needsDigest()) {
                 digestAskedMillis = Math.min(digestAskedMillis, context.nowMillis());
                 transfer.compare(member, topic);
+            } else if (question != null && isUnanswered() && !proof.tryWithdraw(question.request)) {
+                question.send();
             } else {
-                (question == null || question.receipt() != Receipt.NO_ANSWER ? newQuestion() : question).send();
+                newQuestion().send();
             }
             scheduleRetry(0);
         }
@@ -405,10 +440,12 @@ final class StateInquiries {
             // If this node is the one that waits, a negative answer only names writes that need not be awaited.
             boolean isMemberBehind = answer.receipt() != Receipt.HELD && !proof.isAwaitingArrivals();
             if ((answer.receipt() == Receipt.HELD && !proof.isAwaitingArrivals()) || proof.isCollecting()) {
-                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+                reportProgress();
             }
             proof.applyAnswer(Objects.requireNonNull(question).request, answer);
-            if (isMemberBehind) {
+            if (isBehind() && isHandover() && proof.handOver(member, transfer)) {
+                reportProgress();
+            } else if (isMemberBehind) {
                 awaitMember(answer.receipt());
                 return;
             }
@@ -421,7 +458,8 @@ final class StateInquiries {
         /** Reports why the member cannot confirm the request, which stays open for a further answer. */
         private void awaitMember(Receipt reason) {
             report(reason);
-            scheduleRetry(reason.isRefusal() || !topic.mode().pushes() ? SLOW_RETRY_MILLIS : 0);
+            boolean awaitsExchanges = !topic.mode().pushes() && !isHandover();
+            scheduleRetry(reason.isRefusal() || awaitsExchanges ? SLOW_RETRY_MILLIS : 0);
         }
 
         /** Retries with backoff, but not before the usual time for an answer, or for a collector's next round. */
@@ -435,16 +473,16 @@ final class StateInquiries {
 
         /**
          * Also sends the writes that the member lacks after their usual time: they were lost, or no node sends them.
+         * A handover has sent them with the last answer.
          */
         private void retry() {
             if (!isAwaited()) {
                 return;
             }
             if (proof.isAwaitingArrivals() && transfer.isReceiving(topic)) {
-                waitingPolls().forEach(poll -> poll.onProgress(context.nowMillis()));
+                reportProgress();
             }
-            boolean isUnanswered = question != null && receipt() == Receipt.NO_ANSWER;
-            long patienceMillis = isUnanswered ? BUSY_ANSWER_MILLIS : BUSY_RETRY_MILLIS;
+            long patienceMillis = isUnanswered() ? BUSY_ANSWER_MILLIS : BUSY_RETRY_MILLIS;
             if (isLineBusy() && context.nowMillis() - sentMillis < patienceMillis) {
                 scheduleRetry(0);
                 return;
@@ -452,8 +490,7 @@ final class StateInquiries {
             retriesSinceProgress++;
             long usualDelayMillis =
                     topic.mode().pushes() ? topic.windowMillis(true) : LATE_INTERVALS * topic.intervalMillis();
-            boolean isBehind = receipt() == Receipt.BEHIND || receipt() == Receipt.GAP;
-            if (isBehind && context.nowMillis() - progressMillis > usualDelayMillis) {
+            if (isBehind() && !isHandover() && context.nowMillis() - progressMillis > usualDelayMillis) {
                 proof.repair(member, transfer);
             }
             send();

@@ -67,6 +67,20 @@ interface StateProof {
     /** Sends or offers the writes that the member has reported as missing. */
     default void repair(NodeId member, WriteTransfer transfer) {}
 
+    /**
+     * Pushes one message of the missing writes, which the next request then lists.
+     *
+     * @return false if as many are missing as at the previous push, so that the next request should wait for a timeout
+     */
+    default boolean handOver(NodeId member, WriteTransfer transfer) {
+        return false;
+    }
+
+    /** Gives up a request that has had no answer in time. Returns false if it is to be sent again instead. */
+    default boolean tryWithdraw(ReceiptRequest unanswered) {
+        return false;
+    }
+
     // If this node is the target
 
     /** Returns whether the next step is an exchange that fetches the member's digest, since receipts lack it. */

@@ -221,12 +221,7 @@ final class WaitFactory {
 
     private OutboundCatchUp outbound(Wait wait, TopicWaits topic) {
         return new OutboundCatchUp(
-                wait,
-                topic,
-                quorumMembers,
-                nodes,
-                transfer,
-                states.poll(topic, InquiryDirection.MEMBER_HOLDS_OURS, wait.wake));
+                wait, topic, quorumMembers, nodes, transfer, states.handover(topic, wait.wake), context.isObserver());
     }
 
     Collector collector(OpenTopic topic, InquiryDirection direction) {

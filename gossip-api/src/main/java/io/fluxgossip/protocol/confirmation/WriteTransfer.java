@@ -18,6 +18,9 @@ public interface WriteTransfer {
     /** Pushes the current entry of each key that a peer lacks, as many as fit into one message. */
     void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
 
+    /** Works like {@link #push}, but only offers bulk, since the peer knows whether it is on its way. */
+    void pushOrOffer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
+
     /** Offers the current entries of a few keys that a peer lacks. It requests those that are not on their way. */
     void offer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
 

@@ -72,6 +72,15 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
 
     @Override
     public void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
+        send(peer, topic, lacking, /* offersBulk= */ false);
+    }
+
+    @Override
+    public void pushOrOffer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
+        send(peer, topic, lacking, /* offersBulk= */ true);
+    }
+
+    private void send(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking, boolean offersBulk) {
         SortedSet<Version> versions = currentVersions(peer, topic, lacking);
         if (versions.isEmpty()) {
             return;
@@ -84,10 +93,9 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
                     .deltaBuilder()
                     .writesWithVersions(versions, budget)
                     .delta();
-            if (WireSize.delta(entries) < PushQueue.BULK_BYTES) {
+            if (!offersBulk || WireSize.delta(entries) < PushQueue.BULK_BYTES) {
                 outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
             } else {
-                // The peer knows whether these writes are on their way.
                 offerVersions(
                         link,
                         topic,

@@ -1,0 +1,139 @@
+package io.fluxgossip.lifecycle;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.model.Rights;
+import io.fluxgossip.storm.SlowModes;
+import io.fluxgossip.storm.SteadyWrites;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+
+/** A node that leaves hands over what it holds, in any mode and while the members write. */
+class HandoverTest {
+
+    static List<Mode> slowModes() {
+        return SlowModes.ALL;
+    }
+
+    private static Duration leave(SimulatedCluster cluster, String name) {
+        return cluster.runUntil(cluster.node(name).leave().toFuture()::isDone);
+    }
+
+    @ParameterizedTest
+    @MethodSource("slowModes")
+    void leaveUnderSteadyWritesLosesNoneWithinASecond(Mode mode) {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(mode);
+        for (int seed = 1; seed <= 12; seed++) {
+            try (SimulatedCluster cluster = SimulatedCluster.of(2, seed).latency(ofMillis(1), ofMillis(2))) {
+                Topic<String, byte[]> staying = cluster.topics(spec).get(1);
+                SteadyWrites writes = new SteadyWrites(cluster, spec);
+                cluster.bandwidth("n1", 125_000_000).advance(ofSeconds(5));
+                cluster.nodes().forEach(node -> writes.start(node, ofMillis(5)));
+                cluster.advance(ofMillis(500 + seed));
+
+                assertThat(leave(cluster, "n1")).isLessThan(ofSeconds(1));
+
+                assertThat(SteadyWrites.countLacking(staying, writes.completedOn(cluster.node("n1"))))
+                        .isZero();
+            }
+        }
+    }
+
+    /** The writer supersedes all keys, and crashes while n3 fetches them. So n3 covers writes that only n2 holds. */
+    @ParameterizedTest
+    @CsvSource({"3000, 1000", "200, 30000", "30000, 10"})
+    void leaveInAsyncModeHandsOverManyMessagesThatADivergedMemberLacks(int keys, int valueBytes) {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.async(ofMinutes(10)));
+        Flux<Map.Entry<String, byte[]>> entries =
+                Flux.range(0, keys).map(key -> Map.entry("k" + key, new byte[valueBytes]));
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(5))) {
+            Topic<String, byte[]> writer = cluster.node("n1").topic(spec);
+            writer.putAll(entries).subscribe();
+            cluster.advance(ofSeconds(1));
+            cluster.runUntil(cluster.node("n2").topic(spec).ready().toFuture()::isDone);
+            cluster.partition("n2");
+            writer.putAll(entries).subscribe();
+            Topic<String, byte[]> diverged =
+                    cluster.bandwidth("n1", 1_000_000).node("n3").topic(spec);
+            cluster.runUntil(() -> diverged.size() > 0);
+            cluster.crash("n1");
+            cluster.heal();
+            new SteadyWrites(cluster, spec).start(cluster.node("n3"), ofMillis(5));
+            assertThat(diverged.size()).isLessThan(keys / 2);
+
+            assertThat(leave(cluster, "n2")).isLessThan(ofSeconds(5));
+
+            assertThat(diverged.keys().stream()
+                            .filter(key -> key.startsWith("k"))
+                            .count())
+                    .isEqualTo(keys);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void observerHandsOverOnlyItsOwnWritesAndReportsTheirRefusal(boolean mayWrite) {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.async(ofMinutes(10)));
+        Rights rights = (node, topic) -> mayWrite || !node.equals("o") ? Rights.Access.WRITE : Rights.Access.READ;
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1, node -> node.rights(rights))) {
+            List<Topic<String, byte[]>> members = cluster.topics(spec);
+            cluster.nodes().forEach(node -> new SteadyWrites(cluster, spec).start(node, ofMillis(50)));
+            cluster.advance(ofSeconds(5));
+            GossipNode observer = cluster.add("o", NodeSpec::observer);
+            cluster.runUntil(observer.topic(spec).ready().toFuture()::isDone);
+            observer.topic(spec).put("own", new byte[1]).block();
+
+            CompletableFuture<?> left = observer.leave(ofSeconds(2)).toFuture();
+            cluster.runUntil(left::isDone);
+
+            assertThat(members).allMatch(member -> member.containsKey("own") == mayWrite);
+            if (mayWrite) {
+                assertThat(left).isCompleted();
+            } else {
+                assertThatThrownBy(left::join)
+                        .hasCauseInstanceOf(NotHandedOverException.class)
+                        .hasMessageContaining("n1 lacks 1 values");
+            }
+        }
+    }
+
+    /** Each push is large enough to arrive in parts, and the line so fast that they share a millisecond. */
+    @Test
+    @Tag("slow")
+    void lostAnswerTimesOutWhileLargePushesKeepArriving() {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.sync(ofMillis(200)));
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(ofMillis(1))) {
+            SteadyWrites writes = new SteadyWrites(cluster, spec);
+            cluster.bandwidth("n1", 1_250_000_000).bandwidth("n2", 1_250_000_000);
+            cluster.nodes().forEach(node -> writes.start(node, ofMillis(5)));
+            cluster.advance(ofSeconds(5));
+            cluster.loss(1).advance(ofMillis(1_100));
+            cluster.loss(0);
+
+            CompletableFuture<?> left = cluster.node("n1").leave(ofSeconds(40)).toFuture();
+            cluster.runUntil(left::isDone);
+
+            assertThat(left).isCompleted();
+        }
+    }
+}
