@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,6 +49,12 @@ final class ObservedCluster {
             return bytes;
         }
     };
+
+    /** Matches the reported modes in which a write may stay on its member for a second or longer. */
+    private static final Pattern SLOW_MODE = Pattern.compile("^async|window PT[1-9]");
+
+    /** Number of writes whose confirmations are awaited at once. */
+    private static final int MAX_UNCONFIRMED = 2_048;
 
     private final GossipNode node;
     private final Duration timeout;
@@ -194,14 +201,10 @@ final class ObservedCluster {
 
     /** Performs a write, and waits until the members that have the topic open hold it. */
     ObjectNode confirm(Topic<Bytes, Bytes> topic, Mono<Version> write) {
-        Held held = write.flatMap(version -> topic.whenHeldBy(version, Ack.holders(), timeout))
-                .onErrorMap(NotHeldException.class, this::describe)
+        Held held = write.flatMap(version -> whenHeld(topic, version))
                 .blockOptional()
                 .orElseThrow();
         List<String> holders = holdersOf(held);
-        if (holders.isEmpty()) {
-            throw notOpen(topic.name());
-        }
         ObjectNode result = Output.row()
                 .put("topic", topic.name())
                 .put("version", held.version().toString());
@@ -209,11 +212,25 @@ final class ObservedCluster {
         return result.put("result", "held by " + holders.size() + (holders.size() == 1 ? " member" : " members"));
     }
 
+    private Mono<Held> whenHeld(Topic<Bytes, Bytes> topic, Version write) {
+        return topic.whenHeldBy(write, Ack.holders(), timeout)
+                .onErrorMap(NotHeldException.class, this::describe)
+                .filter(held -> !holdersOf(held).isEmpty())
+                .switchIfEmpty(Mono.error(() -> notOpen(topic.name())));
+    }
+
     /**
      * Performs writes, and waits until the members that have the topic open hold all. The receipts of the last write
      * name the reason of a refusal; a converged state also covers the writes before it.
+     *
+     * <p>A converged state includes the members' own writes, which take long to spread in a slow mode. There each write
+     * is confirmed by itself, which takes about twice the CPU time.
      */
     void confirmAll(Topic<Bytes, Bytes> topic, Flux<Version> writes) {
+        if (reportsOf(topic.name()).stream().map(TopicInfo::mode).anyMatch(SLOW_MODE.asPredicate())) {
+            writes.flatMap(write -> whenHeld(topic, write), MAX_UNCONFIRMED).blockLast();
+            return;
+        }
         Version last = writes.last().blockOptional().orElseThrow();
         confirm(topic, Mono.just(last));
         await(

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** The commands that look at a running cluster, against two members on real sockets. */
@@ -271,10 +273,40 @@ class ObserverCommandsTest {
         assertThat(flags().keys()).isEmpty();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void anImportFailsIfAMemberRefusesAnyValue(@TempDir Path folder) throws IOException {
-        nodes.get(0).topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxEntryBytes(100));
+    void importAndModeSucceedOnABusyTopicInASlowMode(boolean pushes, @TempDir Path folder) throws IOException {
+        Duration rarely = Duration.ofMinutes(10);
+        TopicSpec<String, String> spec = TopicSpec.of("busy", Codec.utf8(), Codec.utf8())
+                .mode(pushes ? Mode.sync(Mode.MAX_WINDOW).repairEvery(rarely) : Mode.async(rarely));
+        List<Topic<String, String>> topics =
+                nodes.stream().map(node -> node.topic(spec)).toList();
+        topics.forEach(topic -> Flux.interval(Duration.ofMillis(20))
+                .onBackpressureDrop()
+                .concatMap(tick -> topic.put("own" + topics.indexOf(topic), "v" + tick))
+                .subscribe(null, closed -> {}));
+        Path file = Files.write(
+                folder.resolve("backup"),
+                IntStream.range(0, 12_000)
+                        .mapToObj("{\"key\":\"k%d\",\"value\":\"v\"}"::formatted)
+                        .toList());
+
+        assertThat(run("import busy " + file).out()).isEqualTo("12000 values are imported\n");
+        assertThat(topics).allMatch(topic -> IntStream.range(0, 12_000).allMatch(key -> topic.containsKey("k" + key)));
+
+        assertThat(run("mode busy async --interval 9m").status()).isZero();
+        assertThat(topics).map(Topic::mode).containsOnly(Mode.async(Duration.ofMinutes(9)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void anImportFailsIfAMemberRefusesAnyValue(boolean pushes, @TempDir Path folder) throws IOException {
+        nodes.get(0)
+                .topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8())
+                        .maxEntryBytes(100)
+                        .mode(pushes ? Mode.sync() : Mode.async(Duration.ofMinutes(10))));
         String lines = "{'key':'a','value':'%s'}\n{'key':'b','value':'1'}".formatted("x".repeat(200));
         Path file = Files.writeString(folder.resolve("backup"), lines.replace('\'', '"'));
 
