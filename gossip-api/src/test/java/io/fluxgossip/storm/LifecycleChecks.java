@@ -14,6 +14,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -42,7 +43,7 @@ final class LifecycleChecks {
     static final String LEASED = "leased ";
     static final Duration LEASE = Duration.ofSeconds(5);
 
-    /** Time without faults after which all nodes know each other and hold the same entries. */
+    /** Time without faults after which all nodes know each other. */
     private static final Duration SETTLED = Duration.ofSeconds(15);
 
     /** Time for which a node tries to join a cluster whose members do not answer. */
@@ -53,6 +54,10 @@ final class LifecycleChecks {
 
     private final SimulatedCluster cluster;
     private final int seeds;
+
+    /** Time without faults in which a write reaches all nodes. */
+    private final Duration spreadTime;
+
     private final Collection<NodeRun> instances;
     private final List<String> violations = new ArrayList<>();
     private final List<Written> writes = new ArrayList<>();
@@ -104,8 +109,10 @@ final class LifecycleChecks {
      *
      * @param seeds the number of seed addresses of each node, including its own
      * @param instances all current and past runs of nodes
+     * @param interval the time between two exchanges of the topic
      */
-    LifecycleChecks(SimulatedCluster cluster, int seeds, Collection<NodeRun> instances) {
+    LifecycleChecks(SimulatedCluster cluster, int seeds, Collection<NodeRun> instances, Duration interval) {
+        this.spreadTime = Collections.max(List.of(SETTLED, interval.multipliedBy(15)));
         this.cluster = cluster;
         this.seeds = seeds;
         this.instances = instances;
@@ -116,9 +123,7 @@ final class LifecycleChecks {
     void verify() {
         instances.stream().filter(NodeRun::isActive).forEach(there -> lastActive.put(there, cluster.time()));
         spreading.removeIf(write -> {
-            boolean isEverywhere =
-                    isSettled() && cluster.time().minus(write.since()).compareTo(SETTLED) > 0;
-            return !write.by().isActive() || (isEverywhere && spread.add(write.key()));
+            return !write.by().isActive() || (hasSpread(write.since()) && spread.add(write.key()));
         });
         checkUpdatesWereReceived();
         if (!violations.isEmpty()) {
@@ -188,6 +193,11 @@ final class LifecycleChecks {
 
     private boolean isSettled() {
         return !faulty && cluster.time().minus(quietSince).compareTo(SETTLED) > 0;
+    }
+
+    private boolean hasSpread(Duration writtenAt) {
+        Duration due = cluster.time().minus(spreadTime);
+        return !faulty && quietSince.compareTo(due) < 0 && writtenAt.compareTo(due) < 0;
     }
 
     String newWrite() {
@@ -276,9 +286,10 @@ final class LifecycleChecks {
                             () -> self + " has replaced '" + key + "', which was there before it");
                     spreading.add(new Spreading(self, key, cluster.time()));
                     Duration since = defaults.putIfAbsent(key, cluster.time());
-                    boolean isOld = since != null && cluster.time().minus(since).compareTo(SETTLED) > 0;
                     check(
-                            !isOld || !isSettled() || established(self).stream().noneMatch(other -> other.holds(key)),
+                            since == null
+                                    || !hasSpread(since)
+                                    || established(self).stream().noneMatch(other -> other.holds(key)),
                             () -> self + " has replaced '" + key + "', which all have known for long");
                 });
     }

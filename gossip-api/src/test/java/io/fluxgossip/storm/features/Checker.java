@@ -9,6 +9,12 @@ interface Checker {
     /** Performs a step if it belongs to this feature. The node is up, not paused and not leaving. */
     default void perform(Step step, Instance instance) {}
 
+    /** Called before a member begins to leave. Time may pass. */
+    default void beforeLeave(Instance leaver) {}
+
+    /** Called when the leave that began at that time has ended, with or without success. */
+    default void left(Instance leaver, long since) {}
+
     /** Checks a member when another one, which began to leave at that time, has reported a complete handover. */
     default void handedOver(Instance leaver, Instance member, long since) {}
 

@@ -74,7 +74,7 @@ final class ConfirmationChecker implements Checker {
         Wait wait = new Wait(caller, "whenHeldBy", write, () -> true);
         waits.add(wait);
         topic.topic(caller)
-                .whenHeldBy(version, ack, ofMillis(ACK_LIMIT))
+                .whenHeldBy(version, ack, ofMillis(world.plan.stretched(ACK_LIMIT)))
                 .doFinally(signal -> waits.remove(wait))
                 .subscribe(
                         held -> {

@@ -63,7 +63,9 @@ enum Feature {
     /** Some members may only read one topic, or not even that. */
     RIGHTS(20),
     /** All members subscribe to {@code staleAfter} of one topic that is written all the time. */
-    STALENESS(35);
+    STALENESS(35),
+    /** Topics with keys have intervals of up to a minute, and members leave while all write and have a backlog. */
+    SLOW_MODES(10);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

@@ -39,12 +39,19 @@ final class IdleChecker {
     void check() {
         askForSizes();
         Map<String, String> excess = excessTraffic();
-        for (long end = world.now() + AGEING; world.now() < end && !leftovers().isEmpty(); ) {
+        // "In async mode a delete is kept for at least 16 intervals", and then purged in steps of one.
+        long ageing = AGEING
+                + world.plan
+                        .slowMode()
+                        .map(mode -> 17 * mode.interval().toMillis())
+                        .orElse(0L);
+        for (long end = world.now() + ageing; world.now() < end && !leftovers().isEmpty(); ) {
             askForSizes();
             world.advance(10_000);
         }
         leftovers().forEach((kind, message) -> world.check(false, kind, () -> message));
-        for (int retries = 3; retries > 0 && !excess.isEmpty(); retries--) {
+        // A clean-up write may still be spreading.
+        for (long retries = world.plan.stretched(3); retries > 0 && !excess.isEmpty(); retries--) {
             excess = excessTraffic();
         }
         excess.forEach((kind, message) -> world.check(false, kind, () -> message));

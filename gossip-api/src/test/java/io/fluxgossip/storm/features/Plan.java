@@ -1,10 +1,13 @@
 package io.fluxgossip.storm.features;
 
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -56,6 +59,18 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
         return new SplittableRandom(seed * 1_000_003 + label.hashCode()).nextInt(bound);
     }
 
+    /** Returns the mode in which the topics with keys start, if that is a slow one. */
+    Optional<Mode> slowMode() {
+        return has(Feature.SLOW_MODES)
+                ? Optional.of(SlowModes.ALL.get(choose("slow mode", SlowModes.ALL.size())))
+                : Optional.empty();
+    }
+
+    /** Stretches a time that suffices for intervals of 2 s to the interval of the slow mode. */
+    long stretched(long millis) {
+        return slowMode().map(mode -> millis * mode.interval().toSeconds() / 2).orElse(millis);
+    }
+
     /** Returns the {@code tombstoneTtl} of the members, in milliseconds. */
     int retention() {
         return has(Feature.SHORT_RETENTION) ? 15_000 + 5_000 * choose("retention", 6) : 86_400_000;
@@ -99,6 +114,7 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
         List<Step> draw() {
             write(random.nextInt(12));
+            replaceSomeMembers();
             for (int left = random.nextInt(20, 70); left > 0; left--) {
                 switch (random.nextInt(70)) {
                     case 0 -> rollingUpdate();
@@ -149,6 +165,18 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
                 add(Action.START, node);
                 write(2);
                 waitUpTo(4_000);
+            }
+        }
+
+        /** Lets members leave before the first fault, when nothing excuses a slow or incomplete handover. */
+        private void replaceSomeMembers() {
+            for (int left = 3; plan.has(Feature.SLOW_MODES) && left > 0; left--) {
+                int node = member();
+                add(Action.LEAVE, node);
+                steps.add(Step.waiting(LeaveChecker.LIMIT));
+                add(Action.START, node);
+                write(4);
+                waitUpTo(15_000);
             }
         }
 

@@ -80,10 +80,10 @@ final class Storm {
                         .toString());
         if (isCalm) {
             world.checkers.forEach(Checker::probe);
-            world.advance(SETTLING);
+            world.advance(world.plan.stretched(SETTLING));
             if (topics.stream().anyMatch(TopicChecker::hasRunningLifetimes)) {
                 world.advanceUntil(() -> topics.stream().noneMatch(TopicChecker::hasRunningLifetimes), REUNION);
-                world.advance(World.SPREAD);
+                world.advance(world.plan.stretched(World.SPREAD));
             }
             world.checkers.forEach(Checker::settled);
         }
@@ -100,6 +100,7 @@ final class Storm {
         all.keySet().retainAll(world.plan.features());
         List<TopicChecker<?>> topics = List.copyOf(all.values());
         world.checkers.addAll(topics);
+        world.checkers.add(new LeaveChecker(world));
         world.checkers.add(new ConfirmationChecker(world, topics));
         if (world.plan.has(Feature.ROOMS) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new RoomChecker(world));

@@ -50,10 +50,14 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     private final Map<Instance, Long> fullAt = new HashMap<>();
     private final Set<Instance> ready = new HashSet<>();
 
+    /** Time in which a write to this topic has to reach all members. */
+    private final long spread;
+
     TopicChecker(World world, String name) {
         this.world = world;
         this.plan = world.plan;
         this.name = name;
+        this.spread = plan.stretched(World.SPREAD);
     }
 
     abstract T openOn(Instance instance);
@@ -78,7 +82,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         if (instance.isObserver()) {
             return spec;
         }
-        spec = spec.maxKeys(maxKeys(instance));
+        spec = plan.slowMode().map(spec::mode).orElse(spec).maxKeys(maxKeys(instance));
         spec = isPartial(instance) ? spec.partial() : spec;
         spec = plan.has(Feature.FEW_TOMBSTONES) ? spec.maxTombstones(FEW_TOMBSTONES) : spec;
         return plan.has(Feature.DURABLE)
@@ -191,7 +195,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Whether the node has had room for so long that it must have requested and received what it had refused. */
     final boolean hasRoom(Instance instance) {
-        return fullAt.getOrDefault(instance, Long.MIN_VALUE) < world.now() - 2 * World.SPREAD;
+        return fullAt.getOrDefault(instance, Long.MIN_VALUE) < world.now() - 2 * spread;
     }
 
     @Override
@@ -358,7 +362,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                                             && world.now()
                                                     > Math.max(held.getValue(), held.getKey().diskStalledAt + 5_000)
                                                             + 2_000));
-            if (Math.min(world.calmFor(), world.now() - write.at) > World.SPREAD && write.survives()) {
+            if (Math.min(world.calmFor(), world.now() - write.at) > spread && write.survives()) {
                 expectEverywhere(write);
             }
         }
@@ -402,7 +406,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     /** "The write with the highest version reaches all nodes." "No concurrent write is lost". */
     private void expectEverywhere(Write write) {
         for (Instance member : holders()) {
-            boolean isDue = openedAt.getOrDefault(member, 0L) < world.now() - World.SPREAD && hasRoom(member);
+            boolean isDue = openedAt.getOrDefault(member, 0L) < world.now() - spread && hasRoom(member);
             if (isDue && !write.holders.containsKey(member)) {
                 boolean isStoredOnly = write.holders.keySet().stream().noneMatch(Instance::isUp);
                 if (expect(member, write, isStoredOnly ? "stored write lost" : "write does not arrive")) {

@@ -76,6 +76,9 @@ final class World implements AutoCloseable {
     /** The last time at which members were kept apart by more than a thin line. */
     long brokenAt = NEVER;
 
+    /** The last time at which a node has crashed. */
+    long crashedAt = NEVER;
+
     /** The last time at which no member was up. */
     long extinctAt = NEVER;
 
@@ -386,8 +389,12 @@ final class World implements AutoCloseable {
     }
 
     private void leave(Instance instance, boolean reportsFailure) {
+        checkers.forEach(checker -> checker.beforeLeave(instance));
         long since = now();
         instance.isLeaving = true;
+        instance.node
+                .onDispose()
+                .subscribe(null, null, () -> checkers.forEach(checker -> checker.left(instance, since)));
         if (!reportsFailure) {
             instance.node.leave().subscribe();
             return;
@@ -408,6 +415,7 @@ final class World implements AutoCloseable {
 
     private void crash(Instance instance) {
         instance.hasCrashed = true;
+        crashedAt = now();
         disk(instance.number).crash(instance.name);
         cluster.crash(instance.name);
         if (plan.has(Feature.WIPED_DISKS)) {
@@ -535,7 +543,8 @@ final class World implements AutoCloseable {
                 isDisturbed || !areAllListed(members) || (plan.has(Feature.DURABLE) && members.size() < plan.members());
         if (isApart) {
             boolean goesOn = !absences.isEmpty() && absences.get(absences.size() - 1).until >= now;
-            absences.add(new Absence(goesOn ? absences.remove(absences.size() - 1).from : now, now + CATCH_UP));
+            absences.add(new Absence(
+                    goesOn ? absences.remove(absences.size() - 1).from : now, now + plan.stretched(CATCH_UP)));
         }
         for (Instance member : members) {
             if (isPaused(member) || hasBadDisk(member.number)) {

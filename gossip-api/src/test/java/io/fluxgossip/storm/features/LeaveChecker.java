@@ -1,0 +1,88 @@
+package io.fluxgossip.storm.features;
+
+import static java.time.Duration.ofMillis;
+
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.storm.SteadyWrites;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a leave among reachable members with room ends in time. With slow modes, all members also write during
+ * the leave, behind a backlog, and those that stay must hold each write that has completed on the leaver.
+ */
+final class LeaveChecker implements Checker {
+
+    /** Time in milliseconds that a leave must stay below. */
+    static final int LIMIT = 5_000;
+
+    private final World world;
+    private final boolean isBusy;
+    private final TopicSpec<String, byte[]> spec;
+    private final Map<Instance, SteadyWrites> writesDuringLeave = new HashMap<>();
+
+    LeaveChecker(World world) {
+        this.world = world;
+        isBusy = world.plan.has(Feature.SLOW_MODES) && !world.plan.has(Feature.BUDGETS);
+        spec = world.plan.slowMode().map(SteadyWrites.SPEC::mode).orElse(SteadyWrites.SPEC);
+    }
+
+    @Override
+    public void open(Instance instance) {
+        if (isBusy && !instance.isObserver()) {
+            instance.topics.put(spec.name(), instance.node.topic(spec));
+        }
+    }
+
+    @Override
+    public void beforeLeave(Instance leaver) {
+        if (isBusy && isUndisturbedSince(world.now())) {
+            SteadyWrites writes = new SteadyWrites(world.cluster, spec);
+            writesDuringLeave.put(leaver, writes);
+            writes.writeBacklog(leaver.node);
+            staying().forEach(member -> writes.start(member.node, ofMillis(5)));
+            world.advance(1 + world.plan.choose("writes before leave " + world.starts, World.TICK));
+        }
+    }
+
+    private List<Instance> staying() {
+        return world.members().stream().filter(member -> !member.isLeaving).toList();
+    }
+
+    private boolean isUndisturbedSince(long time) {
+        return Math.max(world.disturbedAt, world.crashedAt) < time - World.SPREAD
+                && world.clockJumps == 0
+                && world.members().stream().noneMatch(Instance::isJoining);
+    }
+
+    @Override
+    public void left(Instance leaver, long since) {
+        SteadyWrites writes = writesDuringLeave.remove(leaver);
+        if (writes != null) {
+            writes.stop();
+        }
+        List<Instance> receivers = staying().stream()
+                .filter(member -> leaver.hasListed(member, since))
+                .toList();
+        if (!isUndisturbedSince(since) || receivers.isEmpty()) {
+            return;
+        }
+        // "Those members have room for the entries". A leave also waits for its own disk, and offers what it may not.
+        boolean mayWait =
+                Stream.of(Feature.LIMITS, Feature.BUDGETS, Feature.RIGHTS).anyMatch(world.plan::has)
+                        || !world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
+                        || (world.plan.has(Feature.DURABLE) && world.plan.has(Feature.DISK_FAULTS));
+        world.check(mayWait || world.now() - since < LIMIT, "leave: is late", () -> leaver + " began at " + since);
+        if (writes != null && !mayWait) {
+            world.check(
+                    receivers.stream()
+                            .anyMatch(member ->
+                                    SteadyWrites.countLacking(member.node.topic(spec), writes.completedOn(leaver.node))
+                                            == 0),
+                    "leave: loses completed writes",
+                    leaver::toString);
+        }
+    }
+}
