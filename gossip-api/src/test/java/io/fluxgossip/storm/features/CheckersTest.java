@@ -28,7 +28,7 @@ class CheckersTest {
 
         features.add(Feature.WIPED_DISKS);
         assertThat(violations(new Plan(1, 1, features, steps)))
-                .extracting(Storm.Violation::kind)
+                .extracting(FeatureStorm.Violation::kind)
                 .contains(topic + ": stored write lost");
     }
 
@@ -54,13 +54,13 @@ class CheckersTest {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
 
-        Storm.run(Plan.of(13, all, Set.of()), Storm.Phase.RECOVERY, first::add);
-        Storm.run(Plan.of(13, all, Set.of()), Storm.Phase.RECOVERY, second::add);
+        FeatureStorm.run(Plan.of(13, all, Set.of()), FeatureStorm.Phase.RECOVERY, first::add);
+        FeatureStorm.run(Plan.of(13, all, Set.of()), FeatureStorm.Phase.RECOVERY, second::add);
 
         assertThat(second).isNotEmpty().isEqualTo(first);
     }
 
-    private static List<Storm.Violation> violations(Plan plan) {
-        return Storm.run(plan, Storm.Phase.IDLE, line -> {});
+    private static List<FeatureStorm.Violation> violations(Plan plan) {
+        return FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {});
     }
 }

@@ -60,7 +60,7 @@ class FeatureStormTest {
                 Feature.SHORT_RETENTION);
         for (long seed = 1; seed <= 48; seed++) {
             Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
-            assertThat(Storm.run(plan, Storm.Phase.IDLE, line -> {}))
+            assertThat(FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}))
                     .as("seed %d", seed)
                     .isEmpty();
         }
@@ -70,7 +70,7 @@ class FeatureStormTest {
         Map<String, Set<Long>> failing = new ConcurrentSkipListMap<>();
         LongConsumer run = seed -> {
             Plan plan = Plan.of(seed, features("storm.on", on), features("storm.off", off));
-            Storm.run(plan, Storm.Phase.IDLE, line -> {}).forEach(violation -> {
+            FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}).forEach(violation -> {
                 String kind = violation.kind();
                 if (!kind.contains(System.getProperty("storm.kind", ""))) {
                     return;

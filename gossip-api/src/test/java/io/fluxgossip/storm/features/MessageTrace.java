@@ -82,7 +82,7 @@ public final class MessageTrace {
             listener.sent(route, message, encoder.apply(message));
         });
         // Most of the time of a large cluster is spent after the faults.
-        return Storm.run(world, Plan.LARGE_MEMBERS > 0 ? Storm.Phase.FAULTS : Storm.Phase.IDLE)
+        return FeatureStorm.run(world, Plan.LARGE_MEMBERS > 0 ? FeatureStorm.Phase.FAULTS : FeatureStorm.Phase.IDLE)
                 .size();
     }
 

@@ -14,16 +14,16 @@ final class Reduction {
     /** Number of runs after which the reduction stops. */
     private static final int MAX_RUNS = Integer.getInteger("storm.reductions", 400);
 
-    private final Storm.Violation violation;
+    private final FeatureStorm.Violation violation;
     private Plan plan;
     private int runs;
 
-    private Reduction(Plan plan, Storm.Violation violation) {
+    private Reduction(Plan plan, FeatureStorm.Violation violation) {
         this.plan = plan;
         this.violation = violation;
     }
 
-    static Plan reduce(Plan failing, Storm.Violation violation) {
+    static Plan reduce(Plan failing, FeatureStorm.Violation violation) {
         Reduction reduction = new Reduction(failing, violation);
         Plan before;
         do {
@@ -37,7 +37,7 @@ final class Reduction {
     }
 
     /** Returns the reduced plan with its violation, followed by its trace. */
-    static String report(Plan failing, Storm.Violation violation) {
+    static String report(Plan failing, FeatureStorm.Violation violation) {
         Plan reduced = reduce(failing, violation);
         List<String> trace = new ArrayList<>();
         String message =
@@ -45,8 +45,9 @@ final class Reduction {
         return violation.kind() + " " + message + "\n  " + reduced + "\n" + String.join("\n", trace);
     }
 
-    private static Optional<Storm.Violation> repeat(Plan plan, Storm.Violation violation, Consumer<String> trace) {
-        return Storm.run(plan, violation.phase(), trace).stream()
+    private static Optional<FeatureStorm.Violation> repeat(
+            Plan plan, FeatureStorm.Violation violation, Consumer<String> trace) {
+        return FeatureStorm.run(plan, violation.phase(), trace).stream()
                 .filter(found -> found.kind().equals(violation.kind()))
                 .findFirst();
     }

@@ -68,7 +68,7 @@ final class World implements AutoCloseable {
     final List<Checker> checkers = new ArrayList<>();
 
     /** The first violation of each kind. */
-    final Map<String, Storm.Violation> violations = new LinkedHashMap<>();
+    final Map<String, FeatureStorm.Violation> violations = new LinkedHashMap<>();
 
     /** The last time at which a cut, loss, a pause or a thin line was in effect. */
     long disturbedAt = NEVER;
@@ -91,7 +91,7 @@ final class World implements AutoCloseable {
     /** The part of {@link #clockJumps} that nodes without members have made. */
     long clockJumpsAlone;
 
-    Storm.Phase phase = Storm.Phase.FAULTS;
+    FeatureStorm.Phase phase = FeatureStorm.Phase.FAULTS;
 
     /** Number of nodes that have been started. */
     int starts;
@@ -136,7 +136,7 @@ final class World implements AutoCloseable {
     /** Records a violation unless the condition holds. The run goes on, so that one kind does not hide another. */
     void check(boolean holds, String kind, Supplier<String> message) {
         if (!holds && !violations.containsKey(kind)) {
-            violations.put(kind, new Storm.Violation(kind, phase, "at " + now() + " ms: " + message.get()));
+            violations.put(kind, new FeatureStorm.Violation(kind, phase, "at " + now() + " ms: " + message.get()));
             log("VIOLATION " + kind + ": " + message.get());
         }
     }
@@ -151,7 +151,7 @@ final class World implements AutoCloseable {
     }
 
     boolean areFaultsOver() {
-        return phase != Storm.Phase.FAULTS;
+        return phase != FeatureStorm.Phase.FAULTS;
     }
 
     private boolean isDelaying() {
@@ -497,7 +497,7 @@ final class World implements AutoCloseable {
     /** Ends all faults. Members that are down stay down, unless they have a disk to bring back or none is left. */
     void endFaults() {
         log("the faults end");
-        phase = Storm.Phase.RECOVERY;
+        phase = FeatureStorm.Phase.RECOVERY;
         heal();
         latest.keySet().forEach(number -> setDisk(number, Disk.SOUND));
         instances().forEach(instance -> setClock(instance, 0));

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs a plan: first its steps with their faults, then the time without faults in which the cluster must recover. */
-final class Storm {
+final class FeatureStorm {
 
     /** Time in which the members have to find each other after the faults, in milliseconds. */
     private static final int REUNION = 600_000;
@@ -28,7 +28,7 @@ final class Storm {
     /** The first occurrence of a kind of violation in a run. */
     record Violation(String kind, Phase phase, String message) {}
 
-    private Storm() {}
+    private FeatureStorm() {}
 
     /** Runs a plan up to the end of a phase, and returns its violations; empty if it has kept all guarantees. */
     static List<Violation> run(Plan plan, Phase last, Consumer<String> trace) {
