@@ -5,12 +5,14 @@ import io.fluxgossip.storm.features.Step.Action;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs a plan: first its steps with their faults, then the time without faults in which the cluster must recover. */
-final class FeatureStorm {
+public final class FeatureStorm implements LongConsumer {
 
     /** Time in which the members have to find each other after the faults, in milliseconds. */
     private static final int REUNION = 600_000;
@@ -28,7 +30,14 @@ final class FeatureStorm {
     /** The first occurrence of a kind of violation in a run. */
     record Violation(String kind, Phase phase, String message) {}
 
-    private FeatureStorm() {}
+    /** Runs the plan of a seed, and fails at any violation. Sabotages use this, since they need no reduction. */
+    @Override
+    public void accept(long seed) {
+        List<Violation> violations = run(Plan.of(seed, Set.of(), Set.of()), Phase.IDLE, line -> {});
+        if (!violations.isEmpty()) {
+            throw new AssertionError(violations);
+        }
+    }
 
     /** Runs a plan up to the end of a phase, and returns its violations; empty if it has kept all guarantees. */
     static List<Violation> run(Plan plan, Phase last, Consumer<String> trace) {
