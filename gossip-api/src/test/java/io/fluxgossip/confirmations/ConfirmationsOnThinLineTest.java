@@ -10,6 +10,7 @@ import io.fluxgossip.Agreement;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -193,31 +194,17 @@ class ConfirmationsOnThinLineTest {
         }
     }
 
-    /** The first push of n1 is lost, and the others reach only n2 before n1 crashes. So no digest shows them. */
     @ParameterizedTest
     @ValueSource(ints = {300, 1_000})
     void leaveHandsOverWritesBehindAGap(int keys) {
-        TopicSpec<String, String> spec =
-                TopicSpec.of("t", Codec.utf8(), Codec.utf8()).mode(Mode.sync().repairEvery(ofSeconds(10)));
-        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(2))) {
-            List<Topic<String, String>> topics = cluster.topics(spec);
-            cluster.advance(ofSeconds(8));
-            cluster.cutSilently("n1", "n3");
-            cluster.loss(1);
-            topics.get(0).put("lost", "v").subscribe();
-            cluster.advance(ofMillis(10));
-            cluster.loss(0);
-            topics.get(0)
-                    .putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, "v")))
-                    .subscribe();
-            cluster.advance(ofMillis(3));
-            cluster.crash("n1");
-            cluster.advance(ofMillis(50));
+        WritesBehindAGap.expectTransferBy(keys, (node, topic) -> node.leave());
+    }
 
-            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
-
-            assertThat(topics.get(2).size()).isEqualTo(keys);
-        }
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1_000})
+    void convergedBringsAMemberTheWritesBehindAGap(int keys) {
+        WritesBehindAGap.expectTransferBy(
+                keys, (node, topic) -> topic.converged(Ack.of(2)).next());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.SteadyWrites;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -26,7 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** A node that leaves hands over what it holds, in any mode and while the members write. */
 class HandoverTest {
@@ -68,17 +71,17 @@ class HandoverTest {
                 Flux.range(0, keys).map(key -> Map.entry("k" + key, new byte[valueBytes]));
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1).latency(ofMillis(5))) {
             Topic<String, byte[]> writer = cluster.node("n1").topic(spec);
-            writer.putAll(entries).subscribe();
-            cluster.advance(ofSeconds(1));
-            cluster.runUntil(cluster.node("n2").topic(spec).ready().toFuture()::isDone);
-            cluster.partition("n2");
-            writer.putAll(entries).subscribe();
-            Topic<String, byte[]> diverged =
-                    cluster.bandwidth("n1", 1_000_000).node("n3").topic(spec);
+            Topic<String, byte[]> holder = cluster.node("n2").topic(spec);
+            Topic<String, byte[]> diverged = cluster.node("n3").topic(spec);
+            Mono<Version> writeAll = writer.putAll(entries).then(writer.put("last", new byte[1]));
+            cluster.advance(ofSeconds(5));
+            cluster.runUntil(writeAll.flatMap(holder::await).toFuture()::isDone);
+            cluster.bandwidth("n1", 1_000_000);
+            Disposable fetch = writeAll.flatMap(diverged::await).subscribe();
             cluster.runUntil(() -> diverged.size() > 0);
             cluster.crash("n1");
-            cluster.heal();
-            new SteadyWrites(cluster, spec).start(cluster.node("n3"), ofMillis(5));
+            fetch.dispose();
+            cluster.nodes().forEach(node -> new SteadyWrites(cluster, spec).start(node, ofMillis(2)));
             assertThat(diverged.size()).isLessThan(keys / 2);
 
             assertThat(leave(cluster, "n2")).isLessThan(ofSeconds(5));
