@@ -126,9 +126,12 @@ final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> 
         return epoch;
     }
 
-    /** Returns whether entries and markers take more than half of the slots, so the page should be resized or split. */
+    /**
+     * Returns whether entries and markers need more than half of the slots, so the page should be resized or split. The
+     * overflow counts too: keys from another table arrive in the order of their hashes, and so find few slots.
+     */
     boolean isFull() {
-        return usedSlots > slots.length / 2;
+        return Math.max(usedSlots, size) > slots.length / 2;
     }
 
     /** Returns whether {@link #resized} would make room in a full page, by adding slots or by dropping markers. */

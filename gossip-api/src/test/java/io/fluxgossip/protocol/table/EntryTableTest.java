@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Hashing;
@@ -9,6 +10,7 @@ import io.fluxgossip.model.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,5 +178,20 @@ class EntryTableTest {
         done.set(true);
         assertThat(read.orTimeout(30, TimeUnit.SECONDS).join()).isPositive();
         assertThat(table.size()).isEqualTo(staying);
+    }
+
+    /** A search by hash reads the whole overflow of a page, so large pages would make confirmations quadratic. */
+    @Test
+    void keysInTheOrderOfTheirHashesSpreadOverPages() {
+        EntryTable table = new EntryTable();
+
+        IntStream.range(0, 100_000)
+                .mapToObj(EntryTableTest::key)
+                .sorted(Comparator.comparing(EntryPage::hash, Integer::compareUnsigned))
+                .forEach(key -> table.put(entry(key, 1)));
+
+        assertThat((Iterable<?>) Internals.field(table, "pages"))
+                .map(page -> (int) Internals.field(page, "size"))
+                .allMatch(size -> size < 4_000);
     }
 }
