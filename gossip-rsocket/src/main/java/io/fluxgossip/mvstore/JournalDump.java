@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.storage.Storage;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,12 +96,29 @@ public record JournalDump(String cluster, String node, List<Value> values) {
      * the members have written to these keys until now, also after the dump.
      *
      * @param file {@code <node>.mv} in the storage directory of the node
-     * @throws StorageException if the file already exists, or cannot be written
+     * @throws StorageException if the file already exists, or cannot be written; a failed write leaves no file
      */
     public void write(Path file) {
         if (Files.exists(file)) {
             throw new StorageException("the journal " + file + " exists already and is not overwritten");
         }
+        // A part of the values would pass for a whole journal, so the file gets its name last.
+        Path unfinished = file.resolveSibling(file.getFileName() + ".restoring");
+        try {
+            Files.deleteIfExists(unfinished); // A killed process leaves it behind.
+            try {
+                writeValues(unfinished);
+                Files.move(unfinished, file);
+            } finally {
+                Files.deleteIfExists(unfinished);
+            }
+        } catch (IOException failure) {
+            throw new StorageException("the journal " + file + " cannot be written: " + failure, failure);
+        }
+        CompactCopy.forceDirectoryOf(file);
+    }
+
+    private void writeValues(Path file) {
         long now = System.currentTimeMillis();
         try (JournalFile journal = JournalFile.open(file, cluster, node)) {
             values.stream()

@@ -20,8 +20,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Runs the commands of the guide's page on backups, in their order, against a cluster of two nodes. */
@@ -80,10 +84,7 @@ class BackupPageTest {
 
     @Test
     void clusterIsSavedAndRestoredAndALostVolumeIsReplaced() throws Exception {
-        Iterator<MatchResult> steps = Pattern.compile("```console\n\\$ (.*)\n([^`]*)```")
-                .matcher(Files.readString(Path.of("../docs/guide/backup.md")))
-                .results()
-                .iterator();
+        Iterator<MatchResult> steps = stepsOfThePage().iterator();
         GossipNode dumped = start("shop-0");
         GossipNode writer = start("shop-1");
         Mono.when(
@@ -124,6 +125,70 @@ class BackupPageTest {
         assertThat(folder.resolve("err"))
                 .content()
                 .contains("cluster 'gossip' (--cluster), but GOSSIP_CLUSTER is 'shop'");
+    }
+
+    private static List<MatchResult> stepsOfThePage() throws IOException {
+        return Pattern.compile("```console\n\\$ (.*)\n([^`]*)```")
+                .matcher(Files.readString(Path.of("../docs/guide/backup.md")))
+                .results()
+                .toList();
+    }
+
+    @Test
+    void failedBackupKeepsTheLastOne() throws Exception {
+        shell("echo last | tee flags.json > shop.json");
+
+        for (MatchResult step : stepsOfThePage().subList(0, 2)) {
+            shell("! (" + step.group(1) + ")");
+        }
+
+        assertThat(folder.resolve("flags.json")).hasContent("last");
+        assertThat(folder.resolve("shop.json")).hasContent("last");
+    }
+
+    @Test
+    void restoreThatRunsOutOfSpaceLeavesNoFileAndCanBeRepeated() throws Exception {
+        String line = "{\"topic\":\"prices\",\"key\":\"k%d\",\"value\":\"" + "v".repeat(300) + "\"}";
+        Files.write(
+                folder.resolve("shop.json"),
+                IntStream.range(0, 10_000).mapToObj(line::formatted).toList());
+        String restore = stepsOfThePage().get(2).group(1);
+
+        shell("ulimit -f 2048; ! " + restore);
+        assertThat(folder.resolve("data")).isEmptyDirectory();
+
+        Files.writeString(folder.resolve("data/shop-0.mv.restoring"), "left by a killed process");
+        shell(restore);
+        assertThat(start("shop-0").topic(PRICES).size()).isEqualTo(10_000);
+    }
+
+    @Test
+    @Tag("long")
+    void hundredThousandKeysSurviveBothWaysAndTheImportOfADump() throws Exception {
+        List<String> steps =
+                stepsOfThePage().stream().map(step -> step.group(1)).toList();
+        Map<String, String> all =
+                IntStream.range(0, 100_000).boxed().collect(Collectors.toMap(key -> "k" + key, key -> "\u00e4" + key));
+        GossipNode saved = start("shop-0");
+        Stream.of(FLAGS, PRICES)
+                .forEach(spec -> saved.topic(spec)
+                        .putAll(Flux.fromIterable(all.entrySet()))
+                        .block(LIMIT));
+        shell(steps.get(0));
+        saved.leave().block(LIMIT);
+        shell(steps.get(1));
+        loseWithItsVolume(saved);
+
+        shell(steps.get(2));
+        GossipNode restored = start("shop-0");
+        shell(steps.get(3));
+        assertThat(restored.topic(FLAGS).snapshot()).isEqualTo(all);
+        assertThat(restored.topic(PRICES).snapshot()).isEqualTo(all);
+
+        loseWithItsVolume(restored);
+        List<GossipNode> empty = List.of(start("shop-0"), start("shop-1"));
+        shell("gossip import prices shop.json");
+        assertThat(empty).allMatch(node -> node.topic(PRICES).snapshot().equals(all));
     }
 
     private void run(MatchResult step) throws Exception {
