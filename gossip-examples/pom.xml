@@ -94,6 +94,33 @@
   <build>
     <finalName>gossip</finalName>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/gossip-api/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <testExcludes>
+            <testExclude>**/Sabotage*.java</testExclude>
+          </testExcludes>
+        </configuration>
+      </plugin>
       <!-- target/gossip.jar becomes the jar with everything in it; the thin one stays as original-gossip.jar. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -49,17 +49,19 @@ final class GetCommand extends TopicCommand {
             if (observed.isKindUnknown(topic())) {
                 observed.warn(KIND_UNKNOWN + ", so this list is right only if the topic has plain values");
             }
-            out.table(
-                    new TreeMap<>(topic.snapshot())
-                            .entrySet().stream()
-                                    .flatMap(entry -> row(topic, entry.getKey(), entry.getValue()).stream())
-                                    .toList(),
-                    columns);
+            List<ObjectNode> rows = new TreeMap<>(topic.snapshot())
+                    .entrySet().stream()
+                            .flatMap(entry -> row(topic, entry.getKey(), entry.getValue()).stream())
+                            .toList();
+            observed.requireWhole(topic(), rows.size());
+            out.table(rows, columns);
             return 0;
         }
         Bytes wanted = Bytes.utf8(key.get());
         Object value = topic.get(wanted);
         if (value == null || !topic.containsKey(wanted)) {
+            checkEncoding(key.get());
+            observed.requireWhole(topic(), topic.size());
             throw noValue(observed);
         } else if (raw) {
             System.out.writeBytes(((Bytes) value).toArray());

@@ -51,6 +51,9 @@ final class ImportCommand extends TopicCommand {
     @Override
     int run(ObservedCluster observed, Output out) {
         Topic<Bytes, Bytes> topic = observed.writable(topic());
+        if (lines.isEmpty()) {
+            observed.warn("the input has no values; the command that wrote it may have failed");
+        }
         if (!unknownFields.isEmpty()) {
             observed.warn("ignoring unknown fields "
                     + unknownFields.stream().limit(10).map(Names::onOneLine).toList()

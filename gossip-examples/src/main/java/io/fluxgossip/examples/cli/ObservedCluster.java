@@ -16,6 +16,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Rights;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -117,10 +119,11 @@ final class ObservedCluster {
     }
 
     private List<TopicInfo> reportsOf(String topic) {
-        return reports.stream()
-                .flatMap(report -> report.topics().stream())
-                .filter(info -> info.name().equals(topic))
-                .toList();
+        return reports.stream().flatMap(report -> infoOf(topic, report)).toList();
+    }
+
+    private static Stream<TopicInfo> infoOf(String topic, MemberTopics report) {
+        return report.topics().stream().filter(info -> info.name().equals(topic));
     }
 
     /** Returns the reported kind. Values are assumed if only members that cannot report may have the topic open. */
@@ -157,6 +160,29 @@ final class ObservedCluster {
                     case EVENTS ->
                         throw new CommandFailedException("topic '" + name + "' has events, which watch shows");
                 });
+    }
+
+    /**
+     * Fails if a ready topic may be incomplete: it also becomes ready when its holders are gone, with the part that has
+     * arrived. Fewer keys than reported are right only if a member that had the most still holds the topic.
+     */
+    void requireWhole(String topic, int arrivedKeys) {
+        long most = reportsOf(topic).stream().mapToLong(TopicInfo::keys).max().orElse(0);
+        if (arrivedKeys >= most) {
+            return;
+        }
+        List<NodeId> sources = reports.stream()
+                .filter(report -> infoOf(topic, report).anyMatch(info -> info.keys() == most))
+                .map(report -> report.member().id())
+                .toList();
+        Mono<Boolean> isSourceLeft = node.topicsOfMembers()
+                .filter(report -> sources.contains(report.member().id()))
+                .any(report -> infoOf(topic, report).findAny().isPresent());
+        if (!await(isSourceLeft, "the members have not answered").orElseThrow()) {
+            throw new CommandFailedException("only " + arrivedKeys + " of " + most + " keys of topic '" + topic
+                    + "' have arrived, and the members that held them have stopped or closed it: "
+                    + sources.stream().map(NodeId::name).toList());
+        }
     }
 
     EventTopic<Bytes> events(String name) {

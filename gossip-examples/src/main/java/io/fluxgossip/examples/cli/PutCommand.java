@@ -51,10 +51,7 @@ final class PutCommand extends TopicCommand {
         if (value.size() > Limits.MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("the value has more than " + Limits.MAX_ENTRY_BYTES + " bytes");
         }
-        if ((key + text.orElse("")).contains("\ufffd")) {
-            throw new IllegalArgumentException(
-                    "the key or value is not text in the encoding of this locale; set LC_ALL=C.UTF-8");
-        }
+        checkEncoding(key + text.orElse(""));
     }
 
     private Put how() {

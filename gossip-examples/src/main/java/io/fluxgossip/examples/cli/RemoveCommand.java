@@ -17,6 +17,9 @@ final class RemoveCommand extends TopicCommand {
     @Override
     int run(ObservedCluster observed, Output out) {
         Topic<Bytes, Bytes> topic = observed.writable(topic());
+        if (!topic.containsKey(Bytes.utf8(key))) {
+            checkEncoding(key);
+        }
         out.line(observed.confirm(topic, topic.remove(Bytes.utf8(key))), "result");
         return 0;
     }

@@ -45,10 +45,17 @@ final class WatchCommand extends TopicCommand {
     }
 
     private <V> Flux<ObjectNode> changes(ReadableTopic<Bytes, V> topic) {
+        if (topic.keys().stream().noneMatch(this::hasPrefix)) {
+            checkEncoding(prefix);
+        }
         View<Bytes, V> view = converged ? topic.convergedView(Ack.holders()) : topic.view();
-        return view.filter((key, value) -> key.toUtf8().startsWith(prefix))
+        return view.filter((key, value) -> hasPrefix(key))
                 .diffs(Duration.ZERO)
                 .concatMapIterable(WatchCommand::lines, 1);
+    }
+
+    private boolean hasPrefix(Bytes key) {
+        return key.toUtf8().startsWith(prefix);
     }
 
     private static List<ObjectNode> lines(Diff<Bytes, ?> diff) {

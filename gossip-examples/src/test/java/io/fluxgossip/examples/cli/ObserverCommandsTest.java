@@ -430,4 +430,24 @@ class ObserverCommandsTest {
         assertThat(result.err()).contains("unknown fields [ttl]");
         assertThat(flags().get("a")).isEqualTo("é".getBytes(StandardCharsets.UTF_8));
     }
+
+    @Test
+    void keyThatTheLocaleHasGarbledIsRefusedUnlessTheTopicHasIt() {
+        for (String command : List.of("get flags", "remove flags", "watch flags --prefix")) {
+            assertFails(run(command + " k\ufffd"), 2, "set LC_ALL=C.UTF-8");
+        }
+        flags().put("k\ufffd", new byte[] {'v'}).block(LIMIT);
+
+        assertThat(run("get flags k\ufffd").out()).isEqualTo("v\n");
+        assertThat(run("remove flags k\ufffd").status()).isZero();
+        assertThat(flags().keys()).isEmpty();
+    }
+
+    @Test
+    void importWarnsOfAnEmptyFile(@TempDir Path folder) throws IOException {
+        Result result = run("import flags " + Files.createFile(folder.resolve("empty")));
+
+        assertThat(result.err()).contains("the input has no values");
+        assertThat(result.status()).isZero();
+    }
 }
