@@ -38,7 +38,8 @@ import reactor.util.Loggers;
  *
  * <p>If two instances evict the same key concurrently, the topic keeps only one of the writes. So each value is a
  * version vector: the number of the last eviction by every instance, such as {@code "3fa9:7 c01d:2"}. An instance that
- * finds its own eviction missing writes it again. Instances of the first release write an empty value.
+ * finds its own eviction missing writes it again, with the same number: a new one would outdate all values that are
+ * under way, and so cause further repetitions. Instances of the first release write an empty value.
  *
  * <p>An instance's id begins with a hash of its node, so a new eviction can leave out the numbers of members that have
  * departed. Observers and earlier versions have random ids, which stay until there are too many. An eviction that is
@@ -113,10 +114,10 @@ final class Evictions {
 
     /** Sends an eviction to the other instances. */
     void send(CachedName evicted) {
-        send(evicted, /* prunes= */ true);
+        send(evicted, /* isNew= */ true);
     }
 
-    private void send(CachedName evicted, boolean prunes) {
+    private void send(CachedName evicted, boolean isNew) {
         boolean canBeNamed = StandardCharsets.UTF_8.newEncoder().canEncode(evicted.toString())
                 && (queued.get() + topic.size() < MAX_NAMED_EVICTIONS || topic.containsKey(evicted.toString()));
         CachedName name = canBeNamed ? evicted : new CachedName(evicted.cache(), null);
@@ -124,15 +125,16 @@ final class Evictions {
         String value;
         synchronized (own) {
             Known before = own.remove(text);
-            number++;
+            boolean isRepetition = !isNew && canBeNamed;
+            long ownNumber = isRepetition && before != null ? before.own : ++number;
             Map<String, Long> applied = before == null ? Map.of() : before.others;
-            own.put(text, new Known(number, applied));
+            own.put(text, new Known(ownNumber, applied));
             Map<String, Long> numbers = parseNumbers(topic.get(text));
             numbers.remove(self);
-            if (prunes && !numbers.isEmpty()) {
+            if (isNew && !numbers.isEmpty()) {
                 prune(numbers, applied);
             }
-            numbers.put(self, number);
+            numbers.put(self, ownNumber);
             value = format(numbers);
         }
         int newNames = topic.containsKey(text) ? 0 : 1;
@@ -242,8 +244,19 @@ final class Evictions {
             }
         }
         if (isOwnEvictionLost) {
-            send(CachedName.parse(name), /* prunes= */ false);
+            send(CachedName.parse(name), /* isNew= */ false);
         }
         return hasRemoteEviction;
+    }
+
+    /** Forgets an eviction whose entry has ended, so that the next one of another instance does not seem to replace it. */
+    void onEnded(String name, @Nullable String lastValue) {
+        long endedNumber = parseNumbers(lastValue).getOrDefault(self, 0L);
+        synchronized (own) {
+            Known known = own.get(name);
+            if (known != null && known.own == endedNumber) {
+                own.remove(name);
+            }
+        }
     }
 }

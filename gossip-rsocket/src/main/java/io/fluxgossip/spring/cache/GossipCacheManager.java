@@ -78,6 +78,8 @@ public final class GossipCacheManager implements CacheManager, DisposableBean {
                     cache.dropNamed(name.key());
                 }
             }
+        } else if (change instanceof Change.Removed<String, String> removed) {
+            evictions.onEnded(removed.key(), removed.previous());
         }
     }
 
