@@ -4,9 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +66,7 @@ final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrder
             return advice.invoke(call);
         }
         boolean isUpdate = evictsOnPut && operations.stream().anyMatch(CachePutOperation.class::isInstance);
-        Queue<CacheCall.Repetition> evictions = new ConcurrentLinkedQueue<>();
+        DeferredEvictions evictions = new DeferredEvictions();
         if (REACTIVE_TYPES.contains(method.getReturnType())) {
             Object result = new CacheCall(isUpdate, evictions).invoke(advice, call);
             return postTransaction == null ? result : postTransaction.repeating(evictions, result);
@@ -77,7 +75,7 @@ final class CacheAdvicePostProcessor implements BeanPostProcessor, PriorityOrder
             try {
                 return new CacheCall(isUpdate, evictions).invoke(advice, call);
             } finally {
-                PostTransactionEvictions.repeat(evictions, /* wasWithin= */ false);
+                evictions.repeat(/* wasWithin= */ false);
             }
         }
         return new CacheCall(isUpdate, CacheCall.current().deferred()).invoke(advice, call);

@@ -1,7 +1,6 @@
 package io.fluxgossip.spring.cache;
 
 import java.util.Objects;
-import java.util.Queue;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ import org.springframework.util.ClassUtils;
  * @param isUpdate whether a put without a read before it is that of {@code @CachePut}, and evicts on other instances
  * @param deferred collects what {@link PostTransactionEvictions} repeats; null if it has nothing to do for this call
  */
-record CacheCall(boolean isUpdate, @Nullable Queue<Repetition> deferred) {
+record CacheCall(boolean isUpdate, @Nullable DeferredEvictions deferred) {
 
     static final boolean HAS_SPRING_TX = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronization", CacheCall.class.getClassLoader());

@@ -1,9 +1,6 @@
 package io.fluxgossip.spring.cache;
 
 import java.lang.reflect.Method;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -37,13 +34,9 @@ final class PostTransactionEvictions {
         return annotations.getTransactionAttribute(method, type) != null;
     }
 
-    static void repeat(Queue<CacheCall.Repetition> evictions, boolean wasWithin) {
-        Stream.generate(evictions::poll).takeWhile(Objects::nonNull).forEach(one -> one.run(wasWithin));
-    }
-
     /** Returns the result of a reactive method, which repeats the evictions when its transaction has ended. */
     @Nullable
-    Object repeating(Queue<CacheCall.Repetition> evictions, @Nullable Object result) {
+    Object repeating(DeferredEvictions evictions, @Nullable Object result) {
         Mono<Runnable> whenEnded = registerWithTransaction(evictions);
         if (result instanceof Mono<?> mono) {
             return whenEnded.flatMap(atEnd -> mono.doOnTerminate(atEnd).doOnCancel(atEnd));
@@ -58,21 +51,22 @@ final class PostTransactionEvictions {
      * Leaves the repetition to the transaction of the subscriber if there is one, and emits what is left to do at the
      * end.
      */
-    private Mono<Runnable> registerWithTransaction(Queue<CacheCall.Repetition> evictions) {
+    private Mono<Runnable> registerWithTransaction(DeferredEvictions evictions) {
         return TransactionSynchronizationManager.forCurrentTransaction()
+                .doFirst(evictions::onSubscribed)
                 .filter(TransactionSynchronizationManager::isSynchronizationActive)
                 .<Runnable>map(transaction -> {
                     boolean isActual = transaction.isActualTransactionActive();
                     transaction.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public Mono<Void> afterCompletion(int status) {
-                            return Mono.fromRunnable(() -> repeat(evictions, isActual));
+                            return Mono.fromRunnable(() -> evictions.onTransactionEnded(isActual));
                         }
                     });
                     return () -> {};
                 })
                 .onErrorComplete(NoTransactionException.class)
-                .switchIfEmpty(Mono.fromSupplier(() ->
-                        hasManager.obtain() ? () -> repeat(evictions, /* wasWithin= */ false) : evictions::clear));
+                .switchIfEmpty(Mono.fromSupplier(
+                        () -> hasManager.obtain() ? () -> evictions.repeat(/* wasWithin= */ false) : evictions::clear));
     }
 }

@@ -37,7 +37,10 @@ import org.springframework.context.annotation.Import;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -154,7 +157,9 @@ class CachesOnRealThreadsTest {
     private enum Transaction {
         NONE,
         COMMIT,
-        ROLLBACK
+        ROLLBACK,
+        /** The caller cancels a reactive call, and so rolls it back, while its result is on the way. */
+        CANCEL
     }
 
     @AfterEach
@@ -289,7 +294,7 @@ class CachesOnRealThreadsTest {
 
         void write(Row row, Write kind) {
             Transaction transaction = oneOf(List.of(Transaction.values()));
-            boolean isReactive = random.nextBoolean();
+            boolean isReactive = transaction == Transaction.CANCEL || random.nextBoolean();
             int version = row.versions.incrementAndGet();
             Runnable commit = () -> {
                 row.committed = version;
@@ -307,12 +312,14 @@ class CachesOnRealThreadsTest {
                     row,
                     "begins to write " + version + ": " + kind + ", transaction " + transaction + ", reactive "
                             + isReactive);
-            if (isReactive) {
+            if (transaction == Transaction.CANCEL) {
+                runCancelled(row.key, kind, update);
+            } else if (isReactive) {
                 runReactive(callReactive(row.key, kind, onAnotherThread(update)), transaction, commit);
             } else {
                 runBlocking(() -> callBlocking(row.key, kind, update), transaction, commit);
             }
-            if (transaction == Transaction.ROLLBACK) {
+            if (transaction == Transaction.ROLLBACK || transaction == Transaction.CANCEL) {
                 row.lock.release();
             }
             log(row, "has written " + version);
@@ -353,6 +360,26 @@ class CachesOnRealThreadsTest {
             TransactionalOperator.create(new ReactiveTransactions(commit))
                     .execute(status -> call.doOnSuccess(version -> beforeEnd(transaction, status)))
                     .blockLast(LIMIT);
+        }
+
+        /** The cancellation comes from another thread, either before the cache is changed or at about that moment. */
+        private void runCancelled(int key, Write kind, Supplier<Integer> update) {
+            Sinks.One<Integer> answer = Sinks.one();
+            Disposable.Swap request = Disposables.swap();
+            Mono<Void> cancellation = Mono.<Void>fromRunnable(request::dispose)
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .cache();
+            Mono<Integer> result = answer.asMono().doOnNext(version -> {
+                cancellation.subscribe();
+                if (random.nextBoolean()) {
+                    cancellation.block(LIMIT);
+                }
+            });
+            request.update(TransactionalOperator.create(new ReactiveTransactions())
+                    .transactional(callReactive(key, kind, result).then(Mono.never()))
+                    .subscribe());
+            answer.tryEmitValue(update.get()).orThrow();
+            cancellation.block(LIMIT);
         }
 
         private void beforeEnd(Transaction transaction, TransactionExecution status) {
