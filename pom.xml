@@ -58,6 +58,7 @@
     <reactor.version>2025.0.9</reactor.version>
     <rsocket.version>1.1.5</rsocket.version>
     <micrometer.version>1.17.3</micrometer.version>
+    <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>

@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import brave.Tracing;
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
@@ -24,6 +25,13 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import io.micrometer.context.ContextRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
+import io.micrometer.tracing.TraceContext;
+import io.micrometer.tracing.brave.bridge.BraveCurrentTraceContext;
+import io.micrometer.tracing.brave.bridge.BraveTracer;
+import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Comparator;
@@ -34,12 +42,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
@@ -178,5 +189,40 @@ class ContextPropagationTest {
 
         assertThat(answered).containsAll(called).hasSizeGreaterThan(100);
         assertThat(wrong).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void spansOfARealTracerHaveTheirRequestAsParent(boolean isAutomatic) {
+        if (!isAutomatic) {
+            Hooks.disableAutomaticContextPropagation();
+        }
+        List<TraceContext> spans = new CopyOnWriteArrayList<>();
+        ObservationRegistry registry = ObservationRegistry.create();
+        try (Tracing tracing = Tracing.newBuilder().build();
+                GossipNode node = RSocketGossip.cluster("shop")
+                        .node(spec -> spec.observations(registry))
+                        .startNow(LIMIT)) {
+            BraveTracer tracer =
+                    new BraveTracer(tracing.tracer(), new BraveCurrentTraceContext(tracing.currentTraceContext()));
+            registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer) {
+                @Override
+                public void onStop(Observation.Context context) {
+                    spans.add(getRequiredSpan(context).context());
+                }
+            });
+            Topic<String, String> topic = node.topic(VALUES);
+            Observation request = Observation.start("request", registry);
+
+            topic.put("k", "v")
+                    .then(topic.remove("k"))
+                    .then(topic.ready())
+                    .contextWrite(Context.of(ObservationThreadLocalAccessor.KEY, request))
+                    .block(LIMIT);
+            request.stop();
+        }
+
+        assertThat(spans).hasSize(4);
+        assertThat(spans.subList(0, 3)).allMatch(span -> spans.get(3).spanId().equals(span.parentId()));
     }
 }

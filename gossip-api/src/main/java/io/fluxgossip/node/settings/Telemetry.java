@@ -33,8 +33,12 @@ public record Telemetry(@Nullable MeterRegistry meters, ObservationRegistry obse
             context.<Observation>getOrEmpty(OBSERVATION_KEY).ifPresent(observation::parentObservation);
 
             // It stops before the result is emitted, since the next step of the caller runs within that emission.
-            return Mono.using(observation::start, started -> work.doOnError(started::error), Observation::stop)
-                    .contextWrite(inner -> inner.put(OBSERVATION_KEY, observation));
+            // It enters the context only when it has started: a tracer takes the parent from the current scope.
+            return Mono.using(
+                    observation::start,
+                    started ->
+                            work.doOnError(started::error).contextWrite(inner -> inner.put(OBSERVATION_KEY, started)),
+                    Observation::stop);
         });
     }
 }
