@@ -32,8 +32,12 @@ groups:
           troubleshooting: Memory is full
 
       - alert: GossipWritesRefused
+        # The second condition finds the refusals of a new instance before its first scrape.
         expr: |
-          increase(flux_gossip_writes_refused_total{topic!="evicted"}[5m]) > 0
+          (
+            increase(flux_gossip_writes_refused_total{topic!="evicted"}[5m]) > 0
+            or (flux_gossip_writes_refused_total{topic!="evicted"} > 0 unless flux_gossip_writes_refused_total offset 5m)
+          )
           unless on (job, node, topic) max_over_time(flux_gossip_limit_used_ratio{scope="partial"}[5m])
         for: 1m
         labels: {severity: critical}
@@ -60,7 +64,10 @@ groups:
           troubleshooting: A member is behind
 
       - alert: GossipEntriesUnreadable
-        expr: increase(flux_gossip_unreadable_entries_total[5m]) > 0
+        # A new instance reads its topics before its first scrape, and increase() ignores the first value of a series.
+        expr: |
+          increase(flux_gossip_unreadable_entries_total[5m]) > 0
+          or (flux_gossip_unreadable_entries_total > 0 unless flux_gossip_unreadable_entries_total offset 5m)
         for: 1m
         labels: {severity: warning}
         annotations:

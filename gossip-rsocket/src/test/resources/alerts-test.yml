@@ -123,6 +123,31 @@ tests:
               summary: "shop: a cannot read entries of flags"
               troubleshooting: A value is missing or wrong
 
+  - name: a new instance counts before its first scrape
+    interval: 1m
+    input_series:
+      - series: flux_gossip_unreadable_entries_total{job="shop", node="a", topic="flags"}
+        values: _x10 5x20
+      - series: flux_gossip_writes_refused_total{job="shop", node="a", topic="flags", limit="maxKeys"}
+        values: _x10 5x20
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: GossipEntriesUnreadable
+        exp_alerts:
+          - exp_labels: {job: shop, node: a, topic: flags, severity: warning}
+            exp_annotations:
+              summary: "shop: a cannot read entries of flags"
+              troubleshooting: A value is missing or wrong
+      - {eval_time: 16m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - eval_time: 11m
+        alertname: GossipWritesRefused
+        exp_alerts:
+          - exp_labels: {job: shop, node: a, topic: flags, limit: maxKeys, severity: critical}
+            exp_annotations:
+              summary: "shop: a refuses writes to flags (maxKeys)"
+              troubleshooting: Memory is full
+      - {eval_time: 16m, alertname: GossipWritesRefused, exp_alerts: []}
+
   - name: a node with a partial topic refuses connections
     interval: 1m
     input_series:
