@@ -24,6 +24,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Queue;
@@ -232,7 +233,7 @@ final class Meters implements Transport.Traffic {
             Set<Meter> present = Collections.newSetFromMap(new IdentityHashMap<>());
             present.addAll(registry.getMeters());
             meters.stream().filter(present::contains).forEach(registry::remove);
-            registered.removeAll(meters);
+            registered.removeAll(new HashSet<>(meters));
         }
     }
 

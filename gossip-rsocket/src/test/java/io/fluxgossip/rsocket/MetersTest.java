@@ -8,14 +8,21 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
+import io.micrometer.core.instrument.internal.DefaultGauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -115,5 +122,36 @@ class MetersTest {
             assertThat(prometheus.scrape().lines().filter(line -> line.contains("topic=\"t\"")))
                     .hasSizeBetween(10, 25);
         }
+    }
+
+    @Test
+    void closeComparesEachMeterOnlyAFewTimes() {
+        AtomicInteger comparisons = new AtomicInteger();
+        SimpleMeterRegistry counting = new SimpleMeterRegistry() {
+            @Override
+            protected <T> Gauge newGauge(Meter.Id id, @Nullable T source, ToDoubleFunction<T> value) {
+                return new DefaultGauge<>(id, source, value) {
+                    @Override
+                    public boolean equals(@Nullable Object other) {
+                        comparisons.incrementAndGet();
+                        return super.equals(other);
+                    }
+
+                    @Override
+                    public int hashCode() {
+                        return getId().hashCode();
+                    }
+                };
+            }
+        };
+        int meters;
+        try (SimulatedCluster simulated = SimulatedCluster.of(1, 1, node -> node.meters(counting))) {
+            IntStream.range(0, 100)
+                    .forEach(topic -> simulated.topics(TopicSpec.of("t" + topic, Codec.utf8(), Codec.utf8())));
+            meters = counting.getMeters().size();
+        }
+
+        assertThat(counting.getMeters()).isEmpty();
+        assertThat(comparisons).hasValueLessThan(3 * meters);
     }
 }
