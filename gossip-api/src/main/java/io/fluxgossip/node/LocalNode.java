@@ -187,6 +187,11 @@ final class LocalNode implements GossipNode, NodeInternals {
     }
 
     @Override
+    public void giveUpFailedSeeds() {
+        engine.joining().giveUpFailedSeeds();
+    }
+
+    @Override
     public boolean isWaitingForFailedSeeds() {
         return engine.joining().isWaitingForFailedSeeds();
     }

@@ -61,6 +61,9 @@ public interface NodeInternals {
     /** Returns whether an attempt at each other seed has failed, and the node is not about to begin a cluster. */
     boolean isWaitingForFailedSeeds();
 
+    /** Lets the node begin a cluster once an attempt at each other seed has failed, unless it has rules for joining. */
+    void giveUpFailedSeeds();
+
     /** Returns whether a strict node is kept from serving. A change of that comes with a change of the health. */
     boolean isHeldBack();
 

@@ -110,6 +110,10 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
         }
 
         void await(List<TopicBackedBean> backed) {
+            // The node cannot tell a limit that is set to its default from one that is not set.
+            if (isTestThatNeedsNoCluster() && !context.getEnvironment().containsProperty(SeedSettings.JOIN_TIMEOUT)) {
+                internals.giveUpFailedSeeds();
+            }
             Disposable readiness = internals
                     .whenReady(topics)
                     .then(Mono.defer(() -> whenUpToDate(backed)))

@@ -16,6 +16,8 @@ import reactor.util.Loggers;
 /** Interprets the properties {@code seeds} and {@code seeds-dns}. */
 final class SeedSettings {
 
+    static final String JOIN_TIMEOUT = "fluxgossip.join-timeout";
+
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private static final String SEEDS = "fluxgossip.seeds";
@@ -61,7 +63,7 @@ final class SeedSettings {
         return seeds.stream().allMatch(seed -> LOOPBACK.matcher(seed).matches())
                 && seeds.contains(settings.bind())
                 && further.joinUnansweredTimeout() == null
-                && !environment.containsProperty("fluxgossip.join-timeout");
+                && !environment.containsProperty(JOIN_TIMEOUT);
     }
 
     private static boolean contains(ConfigurationPropertySource source, String name) {

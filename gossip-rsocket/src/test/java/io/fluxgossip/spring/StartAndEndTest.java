@@ -221,6 +221,16 @@ class StartAndEndTest {
     void contextOfATestGoesOnWhenAllSeedsHaveFailed() {
         ConfigurableApplicationContext context = startAsTest("fluxgossip.seeds=127.0.0.1:1,127.0.0.1:2");
 
+        assertThat(context.getBean(GossipNode.class).currentHealth().state()).isEqualTo(Health.State.UP);
+        assertThat(log.countAtAnyLevel("topic 'prices' is ready")).isOne();
+        assertThat(log.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"join-timeout=10s", "join-timeout=1m", "join-unanswered-timeout=1m", "expected-members=2"})
+    void contextOfATestKeepsItsOwnRuleForJoiningButDoesNotWait(String rule) {
+        ConfigurableApplicationContext context = startAsTest("fluxgossip.seeds=127.0.0.1:1", "fluxgossip." + rule);
+
         assertThat(context.getBean(GossipNode.class).currentHealth().state()).isEqualTo(Health.State.JOINING);
         assertThat(log.countAtAnyLevel("the test starts without its seeds")).isOne();
         assertThat(log.warnings()).isEmpty();

@@ -7,6 +7,7 @@ import io.fluxgossip.node.join.SeedSearch.Evidence;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.settings.JoinRules;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.protocol.GossipCore;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class Joining {
     private volatile boolean hasRandomPort;
     private volatile boolean joined;
     private boolean hasFoundCluster;
+    private volatile boolean givesUpFailedSeeds;
     private volatile boolean isWaitingForFailedSeeds;
     private volatile List<String> unreachedSeeds = List.of();
 
@@ -204,6 +206,9 @@ public final class Joining {
         if (!settings.hasSeeds() || search.isOwnOnlySeed()) {
             return 0;
         }
+        if (givesUpFailedSeeds && !joined && search.haveAllOthersFailed()) {
+            return 0;
+        }
         boolean areAllOthersJoining = otherSeeds > 0 && evidence.joiningCount() == otherSeeds;
         if (areAllOthersJoining) {
             return Math.min(ALL_SEEDS_JOINING_MILLIS, settings.joinRules().withinMillis());
@@ -224,7 +229,7 @@ public final class Joining {
                     ? "is the first of its cluster"
                     : "begins a cluster with other new nodes";
             ProgressLog.info("{} {}", loop.id(), isFirst ? begun : "has joined a cluster");
-            if (hasRandomPort && isAloneDespiteSeeds()) {
+            if (hasRandomPort && !givesUpFailedSeeds && isAloneDespiteSeeds()) {
                 LOG.warn(
                         "{} has reached none of its seeds, and begins a cluster on a random port, where no other node"
                                 + " looks for it. If it is meant to be a seed, set bind (fluxgossip.bind)",
@@ -271,6 +276,15 @@ public final class Joining {
     /** Completes when this node belongs to a cluster. Safe from any thread. */
     public Mono<Void> whenJoined() {
         return Mono.defer(() -> joined ? Mono.empty() : joinedSignal.asMono().publishOn(loop.delivery()));
+    }
+
+    /** See {@code NodeInternals.giveUpFailedSeeds}. Safe from any thread. */
+    public void giveUpFailedSeeds() {
+        if (settings.joinRules().equals(JoinRules.DEFAULT)) {
+            givesUpFailedSeeds = true;
+            isWaitingForFailedSeeds = false;
+            loop.submit(() -> evaluatedRevision = -1);
+        }
     }
 
     /** Records that the system has chosen the port of this node. Safe from any thread. */
