@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -122,31 +123,32 @@ final class DurableTopics {
     /**
      * Deletes a topic that is not open from the journal, after its last writes have ended; see
      * {@link GossipNode#dropTopic}. Called from any thread.
+     *
+     * @param isOpen whether a caller has begun to open the topic, which the core may not know yet
      */
-    Mono<Void> drop(String topic) {
+    Mono<Void> drop(String topic, BooleanSupplier isOpen) {
         return Mono.defer(() -> {
             if (storedTopics == null) {
                 return Mono.error(new IllegalArgumentException(
                         "node " + loop.id().name() + " has no storage, so there is no topic '" + topic + "' to drop"));
             }
-            return loop.internalCall(() -> {
-                        if (core.isOpen(topic)) {
-                            throw new IllegalArgumentException("topic '" + topic + "' is open on node "
-                                    + loop.id().name() + "; leave() it first");
-                        }
-                        JournalWriter.FinalState closedWriter = closedWriters.get(topic);
-                        return closedWriter == null
-                                ? Mono.<Void>empty()
-                                : closedWriter
-                                        .stored()
-                                        .onErrorComplete()
-                                        .doOnSuccess(
-                                                unused -> loop.run(() -> closedWriters.remove(topic, closedWriter)));
-                    })
-                    .flatMap(whenLastWritesEnd -> whenLastWritesEnd)
-                    .then(storedTopics.drop(topic))
+            return loop.internalCall(() -> afterLastWrites(topic, storedTopics.drop(topic, isOpen)))
+                    .flatMap(deleted -> deleted)
                     .publishOn(loop.delivery());
         });
+    }
+
+    /** Starts a deletion as the last step of the topic's closed writer, so that the next writer waits for it. */
+    private Mono<Void> afterLastWrites(String topic, Mono<Void> deletion) {
+        JournalWriter.FinalState last = closedWriters.getOrDefault(
+                topic, new JournalWriter.FinalState(0, 0, /* mayDelete= */ true, Mono.empty()));
+        Mono<Void> deleted = last.stored().onErrorComplete().then(deletion).cache();
+        Mono<Void> ended = deleted.onErrorComplete();
+        JournalWriter.FinalState dropped =
+                new JournalWriter.FinalState(last.generation(), 0, last.mayDelete(), ended.then(last.stored()));
+        closedWriters.put(topic, dropped);
+        ended.subscribe(null, null, () -> loop.run(() -> closedWriters.remove(topic, dropped)));
+        return deleted;
     }
 
     /**

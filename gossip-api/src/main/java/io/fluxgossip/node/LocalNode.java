@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -369,9 +370,25 @@ final class LocalNode implements GossipNode, NodeInternals {
             isCloseRequested = true;
             engine.topics().submitWaitingWrites().onErrorComplete().subscribe(null, null, this::dispose);
         }
-        if (!engine.loop().awaitIfMayBlock(closed.asMono(), MAX_CLOSING_TIME.toMillis())) {
+        if (!awaitClosed()) {
             LOG.warn("{} is still closing after {}: its journal or port may still be in use", id(), MAX_CLOSING_TIME);
         }
+    }
+
+    /** Waits despite interrupts, which are a usual reason for closing, and keeps the flag. Returns false at the limit. */
+    private boolean awaitClosed() {
+        long deadlineNanos = System.nanoTime() + MAX_CLOSING_TIME.toNanos();
+        boolean wasInterrupted = false;
+        boolean isInTime;
+        do {
+            wasInterrupted |= Thread.interrupted();
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+            isInTime = engine.loop().awaitIfMayBlock(closed.asMono(), leftMillis);
+        } while (isInTime && Thread.currentThread().isInterrupted());
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return isInTime;
     }
 
     @Override

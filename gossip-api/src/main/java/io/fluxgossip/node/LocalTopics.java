@@ -35,9 +35,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -68,6 +70,9 @@ public final class LocalTopics {
     private final Handovers handovers;
     private final HealthMonitor health;
     private final Map<String, LocalTopic<?, ?>> topics = new ConcurrentHashMap<>();
+
+    /** A name for each thread that may have taken the stored content of a topic that is not in {@link #topics} yet. */
+    private final Queue<String> beingCreated = new ConcurrentLinkedQueue<>();
 
     /** The specs of the topics that only {@link #openReplaceably} has opened. */
     private final Map<String, TopicSpec<?, ?>> replaceable = new ConcurrentHashMap<>();
@@ -117,8 +122,7 @@ public final class LocalTopics {
         }
         LocalTopic<?, ?> topic = topics.get(spec.name());
         if (topic == null) {
-            LocalTopic<K, V> created = create(spec);
-            topic = Objects.requireNonNullElse(topics.putIfAbsent(spec.name(), created), created);
+            topic = createIfAbsent(spec);
         }
         if (!topic.spec().equals(spec)) {
             throw new IllegalArgumentException("topic '" + spec.name() + "' is already open as " + topic.spec()
@@ -199,6 +203,16 @@ public final class LocalTopics {
             throw new IllegalArgumentException("maxEntryBytes of topic '" + spec.name() + "' is " + maxEntryBytes
                     + ", and the transport carries messages of " + maxMessageBytes
                     + " bytes (maxMessageBytes), " + Hello.ENVELOPE_BYTES + " of them beside an entry");
+        }
+    }
+
+    private LocalTopic<?, ?> createIfAbsent(TopicSpec<?, ?> spec) {
+        beingCreated.add(spec.name());
+        try {
+            LocalTopic<?, ?> created = create(spec);
+            return Objects.requireNonNullElse(topics.putIfAbsent(spec.name(), created), created);
+        } finally {
+            beingCreated.remove(spec.name());
         }
     }
 
@@ -463,7 +477,7 @@ public final class LocalTopics {
 
     /** See {@link GossipNode#dropTopic}. */
     Mono<Void> drop(String topic) {
-        return durableTopics.drop(topic);
+        return durableTopics.drop(topic, () -> beingCreated.contains(topic) || topics.containsKey(topic));
     }
 
     /** Completes the streams of all topics, after their subscribers have received the remaining elements. */

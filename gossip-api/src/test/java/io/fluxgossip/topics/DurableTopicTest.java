@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -265,5 +266,23 @@ class DurableTopicTest {
 
             assertThat(node.currentHealth().state()).isEqualTo(Health.State.DEGRADED);
         }
+    }
+
+    @Test
+    void topicThatIsOpenedWhileItsDropWaitsForTheDiskKeepsItsNewWrites() {
+        GossipNode node = cluster.node("n1");
+        storage.latency("n1", Duration.ofSeconds(1), cluster.scheduler());
+        put(node.topic(SPEC), "old", "v");
+        cluster.runUntil(node.topic(SPEC).leave().toFuture()::isDone);
+
+        CompletableFuture<?> dropped = node.dropTopic(SPEC.name()).toFuture();
+        put(node.topic(SPEC), "new", "v");
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(dropped).isCompleted();
+        assertThat(node.topic(SPEC).keys()).containsExactly("new");
+        crash("n1");
+        storage.latency("n1", Duration.ZERO, cluster.scheduler());
+        assertThat(restart("n1", SPEC).keys()).containsExactly("new");
     }
 }

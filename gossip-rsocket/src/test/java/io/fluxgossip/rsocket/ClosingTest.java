@@ -11,6 +11,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.TopicClosedException;
+import io.fluxgossip.mvstore.JournalDump;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,10 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,8 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Tests what remains when a node closes during writes or startup, and how it handles a truncated file. */
 class ClosingTest {
@@ -178,6 +185,57 @@ class ClosingTest {
                         .singleElement()
                         .satisfies(kept -> assertThat(kept).hasBinaryContent(cut));
             }
+        }
+    }
+
+    @Test
+    void closeOnAnInterruptedThreadStoresAllWritesAndKeepsTheFlag(@TempDir Path directory) {
+        TopicSpec<String, String> spec = SPEC.durable(Fsync.every(Duration.ofMinutes(1)));
+        GossipNode node = start(directory);
+        node.topic(spec)
+                .putAll(Flux.range(0, 1_000).map(key -> Map.entry("k" + key, "v")))
+                .block(Cluster.LIMIT);
+
+        Thread.currentThread().interrupt();
+        node.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(JournalDump.read(directory.resolve("a.mv")).values()).hasSize(1_000);
+    }
+
+    @Test
+    void dropBesideAnOpeningFailsOrComesFirst(@TempDir Path directory) {
+        List<TopicSpec<String, String>> rooms = IntStream.range(0, 30)
+                .mapToObj(room ->
+                        TopicSpec.of("room" + room, Codec.utf8(), Codec.utf8()).durable())
+                .toList();
+        Map<TopicSpec<String, String>, Set<String>> expected = new HashMap<>();
+        try (GossipNode node = start(directory)) {
+            rooms.forEach(room -> node.topic(room).put("old", "v").block(Cluster.LIMIT));
+        }
+        try (GossipNode node = start(directory)) {
+            for (TopicSpec<String, String> room : rooms) {
+                Mono<Boolean> drop = node.dropTopic(room.name())
+                        .thenReturn(true)
+                        .onErrorReturn(IllegalArgumentException.class, false)
+                        .cache();
+                Runnable dropAndOpen = () -> {
+                    drop.subscribe();
+                    node.topic(room);
+                };
+                switch (expected.size() % 3) {
+                    case 0 -> dropAndOpen.run();
+                    case 1 -> BusyLoop.runWithin(node, dropAndOpen);
+                    default -> drop.subscribeOn(Schedulers.parallel()).subscribe();
+                }
+                node.topic(room).put("new", "v").block(Cluster.LIMIT);
+                expected.put(
+                        room, drop.blockOptional(Cluster.LIMIT).orElseThrow() ? Set.of("new") : Set.of("old", "new"));
+                assertThat(node.topic(room).keys()).isEqualTo(expected.get(room));
+            }
+        }
+        try (GossipNode node = start(directory)) {
+            expected.forEach((room, keys) -> assertThat(node.topic(room).keys()).isEqualTo(keys));
         }
     }
 }

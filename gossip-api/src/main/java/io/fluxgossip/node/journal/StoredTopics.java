@@ -202,15 +202,25 @@ public final class StoredTopics {
         return topics.size();
     }
 
-    /** Deletes all records of a topic from the journal. */
-    public Mono<Void> drop(String topic) {
-        return Mono.defer(() -> {
-            StoredTopic removed = topics.remove(topic);
-            return journal.forget(topic, Long.MAX_VALUE).doOnError(failure -> {
-                if (removed != null) {
-                    topics.putIfAbsent(topic, new StoredTopic(removed.cachedSinceMillis, removed.writer, null));
-                }
-            });
+    /**
+     * Forgets a topic at once, and returns the deletion of its records. The check is atomic with {@link #contentOf}, so
+     * an opening either gets no content or prevents the drop.
+     *
+     * @throws IllegalArgumentException if the topic is open
+     */
+    public Mono<Void> drop(String topic, BooleanSupplier isOpen) {
+        StoredTopic removed = topics.get(topic);
+        topics.compute(topic, (name, stored) -> {
+            if (isOpen.getAsBoolean()) {
+                throw new IllegalArgumentException(
+                        "topic '" + topic + "' is open on node " + loop.id().name() + "; leave() it first");
+            }
+            return null;
+        });
+        return Mono.defer(() -> journal.forget(topic, Long.MAX_VALUE)).doOnError(failure -> {
+            if (removed != null && !isOpen.getAsBoolean()) {
+                topics.putIfAbsent(topic, new StoredTopic(removed.cachedSinceMillis, removed.writer, null));
+            }
         });
     }
 }
