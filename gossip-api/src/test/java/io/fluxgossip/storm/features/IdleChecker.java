@@ -39,13 +39,9 @@ final class IdleChecker {
     void check() {
         askForSizes();
         Map<String, String> excess = excessTraffic();
-        // "In async mode a delete is kept for at least 16 intervals", and then purged in steps of one.
-        long ageing = AGEING
-                + world.plan
-                        .slowMode()
-                        .map(mode -> 17 * mode.interval().toMillis())
-                        .orElse(0L);
-        for (long end = world.now() + ageing; world.now() < end && !leftovers().isEmpty(); ) {
+        // Both the clean-up of merging topics and the retention of its deletes grow with the interval.
+        for (long end = world.now() + world.plan.stretched(AGEING);
+                world.now() < end && !leftovers().isEmpty(); ) {
             askForSizes();
             world.advance(10_000);
         }
