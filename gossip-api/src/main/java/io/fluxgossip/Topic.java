@@ -6,6 +6,7 @@ import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteConflictException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -69,6 +70,35 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      *     condition does not hold
      */
     Mono<Version> put(K key, V value, Put how);
+
+    /**
+     * Keeps an {@linkplain Put#owned owned} value for as long as a stream runs, as for a visitor who is online.
+     *
+     * <pre>{@code
+     * return connections.track(connectionId, new Connection(user), ofSeconds(10), online.diffs(ofSeconds(1)));
+     * }</pre>
+     *
+     * <p>Each subscription writes the value once, and then subscribes to {@code during}. Like {@link #put}, it waits
+     * until the topic is loaded and checked, but not until the value is stored or held by members. So subscribe outside
+     * of this call to what must not be missed meanwhile, such as the frames of a socket.
+     *
+     * <p>When the stream completes, fails or is cancelled, the value of the key loses its owner and expires after
+     * {@code grace}, also on a node that is overloaded or full. That happens only if this node still owns the key, and
+     * no later subscription has tracked it. <b>Nothing is restored: any later write wins.</b> So give each subscription
+     * a key of its own.
+     *
+     * <p>If the node or the topic is closed or held back first, the value stays until the node ends. For a grace period
+     * at a shutdown, call {@link GossipNode#completeStreams} before {@link GossipNode#leave()}, as Spring Boot does.
+     *
+     * @param grace how long the value stays after the stream; zero removes it at once
+     * @return the elements of {@code during}. Fails without subscribing to it if the write is refused. Completes at the
+     *     latest with the other streams of this topic, and then cancels {@code during}, even if elements are left
+     * @throws IllegalArgumentException if {@code grace} is negative
+     * @since 0.1.0
+     */
+    default <T> Flux<T> track(K key, V value, Duration grace, Publisher<T> during) {
+        return Flux.error(new UnsupportedOperationException(getClass() + " does not implement track"));
+    }
 
     /**
      * Applies a function to the value of a key, and writes the result. If the key is written on this node in between,

@@ -329,9 +329,14 @@ public final class TopicWriter {
      * @param permits see {@link Loop#callOrPark}
      */
     public <T> Mono<T> call(Callable<T> input, int permits) {
+        return call(null, input, permits);
+    }
+
+    /** Runs a call that also follows a queued update of its thread to this key; null if it is about no single key. */
+    public <T> Mono<T> call(@Nullable Bytes key, Callable<T> input, int permits) {
         return Mono.defer(() -> {
             Thread caller = Thread.currentThread();
-            return inTurn(caller, null, permits, submit(caller, input, permits));
+            return inTurn(caller, key, permits, submit(caller, input, permits));
         });
     }
 
@@ -396,7 +401,9 @@ public final class TopicWriter {
         return refusals.watch(input);
     }
 
-    private Version apply(PendingWrite pending) {
+    /** Applies a write from within a {@link #call}. */
+    public Version apply(PendingWrite pending) {
+        assert loop.isWithin();
         Written written = core.write(loop.now(), topic, pending);
         loop.perform(written.effects());
         return written.entry().version();

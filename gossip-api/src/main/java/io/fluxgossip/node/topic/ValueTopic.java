@@ -8,7 +8,9 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.PutParts;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.TopicInfo;
@@ -18,6 +20,7 @@ import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,11 +37,13 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     private final Members members;
     private final OwnershipGuard ownership;
+    private final TrackedKeys tracked;
 
     public ValueTopic(Parts<K, V> parts, Services services, Members members, OwnershipGuard ownership) {
         super(parts, services, /* merged= */ null);
         this.members = members;
         this.ownership = ownership;
+        this.tracked = new TrackedKeys(topicWriter, replica, loop.delivery());
     }
 
     @Override
@@ -74,6 +79,26 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
                 ? applied
                 : applied.flatMap(version -> whenHeldBy(version, ack, parts.heldWithin()))
                         .map(Held::version);
+    }
+
+    @Override
+    public <T> Flux<T> track(K key, V value, Duration grace, Publisher<T> during) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        Objects.requireNonNull(during, "during");
+        if (Objects.requireNonNull(grace, "grace").isNegative()) {
+            throw new IllegalArgumentException("grace must be zero or more, was " + grace);
+        }
+        return tracked.track(
+                () -> codec.encodeWrite(key, value, Lease.of(0, /* owned= */ true), null),
+                Lease.of(Durations.bounded(grace).toMillis(), /* owned= */ false),
+                during);
+    }
+
+    @Override
+    public void completeStreams() {
+        tracked.completeStreams();
+        super.completeStreams();
     }
 
     /**

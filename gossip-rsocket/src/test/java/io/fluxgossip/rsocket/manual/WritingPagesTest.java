@@ -318,4 +318,17 @@ class WritingPagesTest extends PageExamples {
         // docs end
         assertThat(elementsOf(loaded.then(Mono.fromSupplier(flags::size)))).containsExactly(70_000);
     }
+
+    @Test
+    void trackedValueEndsWithItsStream() {
+        Topic<String, String> sessions = texts("sessions").get(0);
+        Flux<String> updates = Flux.just("welcome");
+        // docs begin
+        Flux<String> visit = sessions.track("s-19", "user-3", ofSeconds(10), updates);
+        // docs end
+        assertThat(visit.blockLast()).isEqualTo("welcome");
+        assertThat(sessions.keys()).containsOnly("s-19");
+        pass(ofSeconds(11));
+        assertThat(sessions.keys()).isEmpty();
+    }
 }

@@ -1,0 +1,118 @@
+package io.fluxgossip.node.topic;
+
+import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.Lease;
+import io.fluxgossip.node.loop.OneTimeSignal;
+import io.fluxgossip.node.loop.WaitingCalls;
+import io.fluxgossip.node.pipeline.TopicWriter;
+import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.store.Replica;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Implements {@link io.fluxgossip.Topic#track}: the keys that have an owned value for as long as a subscription lasts.
+ *
+ * <p>The end of a subscription is never refused. It needs no permits, since there is at most one for each write that
+ * has run, and no room, since the value does not grow.
+ */
+final class TrackedKeys {
+
+    private enum Phase {
+        WAITING,
+        BEGUN,
+        ENDED
+    }
+
+    private final TopicWriter writer;
+    private final Replica replica;
+    private final Scheduler delivery;
+    private final OneTimeSignal streamsCompleted = new OneTimeSignal();
+
+    /** The subscription that has written each key last. */
+    private final Map<Bytes, Claim> claims = new ConcurrentHashMap<>();
+
+    TrackedKeys(TopicWriter writer, Replica replica, Scheduler delivery) {
+        this.writer = writer;
+        this.replica = replica;
+        this.delivery = delivery;
+    }
+
+    /** @param grace the lifetime of the value after the subscription; null to delete it */
+    <T> Flux<T> track(Supplier<PendingWrite> write, @Nullable Lease grace, Publisher<T> during) {
+        Mono<Void> completed = streamsCompleted.asMono().publishOn(delivery);
+        return Flux.usingWhen(
+                Mono.fromSupplier(() -> new Claim(write.get(), grace)),
+                claim -> claim.begin()
+                        .or(completed.thenReturn(false))
+                        .filter(isWritten -> isWritten)
+                        .flatMapMany(written -> Flux.from(during).takeUntilOther(completed)),
+                Claim::end);
+    }
+
+    /** Submits all ends on the calling thread, so that they precede a {@code leave()} that it calls next. */
+    void completeStreams() {
+        claims.values().forEach(claim -> claim.end().subscribe());
+        streamsCompleted.complete();
+    }
+
+    /** One subscription. If it ends while its write is waiting, it writes nothing. */
+    private final class Claim {
+        private final PendingWrite write;
+        private final @Nullable Lease grace;
+        private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+
+        Claim(PendingWrite write, @Nullable Lease grace) {
+            this.write = write;
+            this.grace = grace;
+        }
+
+        Mono<Boolean> begin() {
+            return writer.call(write.key(), this::tryOwn, WaitingCalls.permitsFor(write.payloadBytes()));
+        }
+
+        private boolean tryOwn() {
+            if (!phase.compareAndSet(Phase.WAITING, Phase.BEGUN)) {
+                return false;
+            }
+            writer.apply(write);
+            claims.put(write.key(), this);
+            return true;
+        }
+
+        /** A topic that is closed or held back refuses the write, and the value then ends with the node. */
+        Mono<Boolean> end() {
+            if (phase.getAndSet(Phase.ENDED) != Phase.BEGUN) {
+                return Mono.empty();
+            }
+            return writer.call(this::tryRelease, /* permits= */ 0)
+                    .doOnError(refused -> claims.remove(write.key(), this))
+                    .onErrorComplete(GossipException.class);
+        }
+
+        private boolean tryRelease() {
+            boolean wasLast = claims.remove(write.key(), this);
+            Entry held = replica.get(write.key());
+            if (!wasLast || held == null || !isOwnedHere(held)) {
+                return false;
+            }
+            writer.apply(new PendingWrite(write.key(), grace == null ? null : held.value(), grace, null));
+            return true;
+        }
+    }
+
+    private boolean isOwnedHere(Entry entry) {
+        return entry.isShown()
+                && entry.isOwned()
+                && entry.origin().life().equals(replica.writer().life());
+    }
+}
