@@ -40,6 +40,8 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.subscriber.TestSubscriber;
 
 /** Tests what {@code converged} emits, which members it waits for, and what it costs. */
@@ -330,6 +332,28 @@ class ConvergedTest {
             CompletableFuture<Version> alone = write.toFuture();
             three.runUntil(alone::isDone);
             assertThat(alone).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void newSubscriberWakesNoOther() {
+        AtomicInteger tasks = new AtomicInteger();
+        Scheduler counting = Schedulers.fromExecutor(task -> {
+            tasks.incrementAndGet();
+            task.run();
+        });
+        try (SimulatedCluster alone = SimulatedCluster.of(1, 1, node -> node.delivery(counting))) {
+            Flux<?> converged = alone.node("n1").topic(TestNodes.SPEC).converged();
+            AtomicInteger states = new AtomicInteger();
+            IntStream.range(0, 300).forEach(client -> converged.subscribe(state -> states.incrementAndGet()));
+            alone.advance(Duration.ofSeconds(1));
+            tasks.set(0);
+
+            converged.subscribe(state -> states.incrementAndGet());
+            alone.advance(Duration.ofSeconds(1));
+
+            assertThat(states).hasValue(301);
+            assertThat(tasks).hasValueLessThan(30);
         }
     }
 }

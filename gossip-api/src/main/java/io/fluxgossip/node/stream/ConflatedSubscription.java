@@ -98,7 +98,7 @@ public abstract class ConflatedSubscription<T> implements Subscription {
     }
 
     /** Works like {@link #wake}, but leaves a subscriber without demand to be woken by its next request. */
-    final void wakeIfWaiting() {
+    public final void wakeIfWaiting() {
         if (requested.get() > 0 || isSourceComplete) {
             wake();
         }

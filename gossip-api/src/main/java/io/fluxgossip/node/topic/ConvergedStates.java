@@ -17,6 +17,7 @@ import io.fluxgossip.protocol.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -170,6 +171,23 @@ final class ConvergedStates {
      */
     private record Published(EncodedSnapshot state, OneTimeSignal consumed) {}
 
+    /** The state that is confirmed for one new subscriber. It wakes no other, or n arrivals would cost n² wake-ups. */
+    private static final class FirstState {
+        private final AtomicReference<@Nullable EncodedSnapshot> state = new AtomicReference<>();
+
+        /** Null until the subscription is created. It then finds an earlier state by itself. */
+        private volatile @Nullable ConflatedSubscription<?> subscription;
+
+        <T> ConflatedSubscription<T> awaitedBy(ConflatedSubscription<T> created) {
+            subscription = created;
+            return created;
+        }
+
+        void wakeSubscriber() {
+            Optional.ofNullable(subscription).ifPresent(ConflatedSubscription::wakeIfWaiting);
+        }
+    }
+
     /** Has one state after the other confirmed, for all subscribers with an equal {@link Ack}. */
     private final class Feed {
         private final Ack ack;
@@ -199,20 +217,21 @@ final class ConvergedStates {
             if (isCompleted) {
                 subscribers.completeStreams();
             }
-            AtomicReference<@Nullable EncodedSnapshot> first = new AtomicReference<>();
+            FirstState first = new FirstState();
             return Flux.using(
-                    () -> firstState().doOnNext(first::set).subscribe(this::onFirstState, this::fail),
-                    firstStateRequest ->
-                            subscribers.flux(subscriber -> new StateSubscription(subscriber, first, onContinued)),
+                    () -> firstState().subscribe(state -> onFirstState(first, state), this::fail),
+                    firstStateRequest -> subscribers.flux(
+                            subscriber -> first.awaitedBy(new StateSubscription(subscriber, first.state, onContinued))),
                     Disposable::dispose);
         }
 
         /**
          * Starts to confirm the states after this one, unless that is running already or the streams have completed.
          */
-        private void onFirstState(EncodedSnapshot state) {
+        private void onFirstState(FirstState first, EncodedSnapshot state) {
+            first.state.set(state);
             if (isCompleted || !isStarted.compareAndSet(false, true)) {
-                subscribers.notifyChanged();
+                first.wakeSubscriber();
                 return;
             }
             publish(state);
