@@ -63,6 +63,11 @@ public enum Kind {
         };
     }
 
+    /** Returns whether each turn offers the {@link LoadCurve} and bursts. */
+    boolean hasLoadCurve() {
+        return this == STATE || this == EVENTS;
+    }
+
     /** Returns whether each turn needs new processes. */
     boolean startsAfresh() {
         return this == FIRST_UPDATES || this == JOIN || this == START || this == ARCHIVED_START;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -58,6 +59,9 @@ final class ProcessTrial implements AutoCloseable {
 
     private static final int WARM_UP_SECONDS = 5;
 
+    /** Time after which the events of a turn have expired. Those of two turns would nearly fill their topic. */
+    private static final Duration REST = Duration.ofSeconds(31);
+
     private final List<Process> processes = new ArrayList<>();
     private final Kind kind;
     private final int nodes;
@@ -72,6 +76,9 @@ final class ProcessTrial implements AutoCloseable {
 
     /** Time that the last process has needed to join. */
     private long joinNanos;
+
+    /** When the last step ended. */
+    private long end = System.nanoTime();
 
     /** When the last step began. */
     private long begin;
@@ -104,6 +111,9 @@ final class ProcessTrial implements AutoCloseable {
         }
         if (kind == Kind.TLS || (Kind.OF_SPEED.contains(kind) && !kind.startsAfresh())) {
             for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
+                if (turn > 0) {
+                    rest();
+                }
                 for (int second = 0; second < WARM_UP_SECONDS; second++) {
                     run(Step.load(WARM_UP_LOAD));
                 }
@@ -111,6 +121,14 @@ final class ProcessTrial implements AutoCloseable {
                 run(Step.burst(8));
                 run(Step.load(LoadCurve.LOADS.get(0)));
             }
+        }
+    }
+
+    /** Lets the events of earlier steps expire. State and the other libraries pause as long, so that all are alike. */
+    private void rest() {
+        long until = end + REST.toNanos() / shortening;
+        while (kind.hasLoadCurve() && until - System.nanoTime() > 0) {
+            LockSupport.parkNanos(until - System.nanoTime());
         }
     }
 
@@ -226,9 +244,9 @@ final class ProcessTrial implements AutoCloseable {
 
     /** A step ends early if its writer falls behind, so further steps write the remaining keys. */
     private void writeEachKey() {
-        int end = next + Step.KEYS;
-        while (next < end) {
-            Deliveries deliveries = write(new Step(end - next, 2_000 * shortening, 1));
+        int last = next + Step.KEYS;
+        while (next < last) {
+            Deliveries deliveries = write(new Step(last - next, 2_000 * shortening, 1));
             next -= deliveries.unwritten();
         }
     }
@@ -250,6 +268,7 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     private Map<Figure, Double> measureSpeed() {
+        rest();
         int lowest = LoadCurve.LOADS.get(0);
         Deliveries light = run(kind == Kind.FIRST_UPDATES ? new Step(500, 100, 1) : Step.load(lowest));
         Spread millis = light.millis();
@@ -260,16 +279,14 @@ final class ProcessTrial implements AutoCloseable {
             figures.put(Figure.MEMORY, residentMegabytes(processes.get(nodes - 1)));
         } else {
             figures.put(Figure.CPU, cpuMillisPerUpdate);
-            if (kind == Kind.STATE) {
-                figures.putAll(LoadCurve.measure(
-                        load -> (load == lowest ? light : run(Step.load(load))).offeredMedianMillis()));
-            }
-            if (kind == Kind.EVENTS) {
-                figures.put(
-                        Figure.BUSY_MEDIAN,
-                        Math.min(run(Step.load(20_000)).offeredMedianMillis(), LoadCurve.OVERLOADED_MILLIS));
-            }
-            if (kind == Kind.STATE || kind == Kind.EVENTS) {
+            if (kind.hasLoadCurve()) {
+                Map<Figure, Double> curve = LoadCurve.measure(
+                        load -> (load == lowest ? light : run(Step.load(load))).offeredMedianMillis());
+                if (kind == Kind.STATE) {
+                    figures.putAll(curve);
+                } else {
+                    figures.put(Figure.BUSY_MEDIAN, Objects.requireNonNull(curve.get(Figure.medianAt(20_000))));
+                }
                 figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
                 figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
             }
@@ -294,6 +311,7 @@ final class ProcessTrial implements AutoCloseable {
         next += step.count();
         Deliveries deliveries = awaitDeliveries(step);
         lost += deliveries.lost();
+        end = System.nanoTime();
         if (kind != Kind.FIRST_UPDATES) {
             awaitIdle();
         }

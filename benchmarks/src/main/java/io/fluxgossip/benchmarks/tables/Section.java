@@ -6,7 +6,10 @@ import io.fluxgossip.benchmarks.libraries.Library;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -38,11 +41,11 @@ public enum Section {
         }
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-        String machine =
-                Runtime.getRuntime().availableProcessors() + " cores, " + NumberText.number(memory / 1e9) + " GB, "
-                        + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ", Java "
-                        + System.getProperty("java.version")
-                        + (this == TRAFFIC && !Jvm.ISOLATES_NETWORK ? ", shared loopback interface" : "");
+        String machine = Runtime.getRuntime().availableProcessors() + " cores, "
+                + processor().map(name -> name + ", ").orElse("") + NumberText.number(memory / 1e9) + " GB, "
+                + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ", Java "
+                + System.getProperty("java.version")
+                + (this == TRAFFIC && !Jvm.ISOLATES_NETWORK ? ", shared loopback interface" : "");
         String software = Stream.of(libraries.split(",", -1))
                 .map(name -> name + " " + versions.getProperty(name))
                 .collect(Collectors.joining(", "));
@@ -63,5 +66,16 @@ public enum Section {
                     .forEach(part -> sections.add(part.strip() + "\n"));
         }
         return sections.toString();
+    }
+
+    /** Returns the name of the processor; empty if the system does not report it as Linux does. */
+    private static Optional<String> processor() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
+            return lines.filter(line -> line.startsWith("model name"))
+                    .map(line -> line.substring(line.indexOf(':') + 1).strip())
+                    .findFirst();
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
     }
 }
