@@ -85,7 +85,8 @@ public interface TopicView<K, V> {
     /**
      * Emits all entries as they were at one moment, and again after changes. A slow subscriber gets the latest state
      * only. Each subscriber decodes the entries that have changed; for the others, an element contains the same objects
-     * as the one before, so do not modify them.
+     * as the one before, so do not modify them. For a stream to each of many clients, use {@code view().states()}, whose
+     * subscribers share one decoded state.
      */
     Flux<Snapshot<K, V>> states();
 
@@ -115,6 +116,8 @@ public interface TopicView<K, V> {
      *       lose their owner leave it.
      *   <li>A slow subscriber gets the newest element only. As in {@link #states()}, only changed entries are decoded.
      *       Those of the first element are decoded when they are read, so a barrier does not pay for them.
+     *   <li>Each subscriber keeps its own decoded state. For a stream to each of many clients, use {@code
+     *       convergedView(who).states()}, whose subscribers share one.
      * </ul>
      *
      * <p>This is not consensus. Failed members do not count, so both sides of a partition emit, and a write that is

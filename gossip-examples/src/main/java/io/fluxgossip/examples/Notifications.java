@@ -4,13 +4,13 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Put;
 import io.fluxgossip.To;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.ViewIndex;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.RSocketGossip;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import reactor.core.publisher.Flux;
@@ -58,16 +58,7 @@ public final class Notifications {
                 .onBackpressureBuffer(MAX_WAITING);
         Flux<String> registered = Flux.defer(() -> {
             String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
-            // A cancellation can start the cleanup before the put, so the cleanup waits for that same write.
-            Mono<Version> joined = connections
-                    .put(id, new Connection(user, instance), Put.owned())
-                    .cache();
-            return Flux.usingWhen(
-                    Mono.just(id),
-                    open -> joined.then(Mono.never()),
-                    closed -> joined.onErrorComplete()
-                            .then(connections.remove(id))
-                            .onErrorComplete());
+            return connections.track(id, new Connection(user, instance), Duration.ZERO, Mono.never());
         });
         // The user is registered after the subscription, so that no notification is missed.
         return received.materialize().mergeWith(registered.materialize()).dematerialize();

@@ -2,12 +2,11 @@ package io.fluxgossip.examples;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.RSocketGossip;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
@@ -41,16 +40,10 @@ public final class Presence {
     }
 
     /** Keeps a user online until the subscriber cancels, or this node fails or leaves. */
-    Flux<Version> connected(String user, String instance) {
+    Flux<Void> connected(String user, String instance) {
         return Flux.defer(() -> {
             String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
-            // A cancellation can start the cleanup before the put, so the cleanup waits for that same write.
-            Mono<Version> joined = presence.put(id, new Connection(user, instance), Put.owned())
-                    .cache();
-            return Flux.usingWhen(
-                    Mono.just(id),
-                    open -> joined.concatWith(Mono.never()),
-                    closed -> joined.onErrorComplete().then(presence.remove(id)).onErrorComplete());
+            return presence.track(id, new Connection(user, instance), Duration.ZERO, Mono.never());
         });
     }
 

@@ -17,9 +17,6 @@ import reactor.core.publisher.Mono;
 @Service
 class Shop {
 
-    /** Lifetime of a visitor's entry. The instance renews it while the browser is connected. */
-    private static final Duration PRESENCE = Duration.ofSeconds(10);
-
     private final GossipNode node;
     private final Topic<String, Boolean> flags;
     private final Topic<String, String> visitors;
@@ -57,20 +54,8 @@ class Shop {
                 flags.view().states(),
                 visitorsByInstance,
                 (set, counts) -> new View(node.id().name(), new TreeMap<>(set), new TreeMap<>(counts)));
-        // The renewals end with the views. Merged with them, they would keep the response open during a shutdown.
-        return views.takeUntilOther(stay(UUID.randomUUID().toString())).onBackpressureLatest();
-    }
-
-    /** The removal can overtake a renewal on another thread. The lifetime then ends the entry. */
-    private Flux<View> stay(String visitor) {
-        return Flux.usingWhen(
-                Mono.just(visitor),
-                here -> Flux.interval(Duration.ZERO, PRESENCE.dividedBy(3))
-                        .onBackpressureDrop()
-                        .concatMap(sign -> visitors.put(here, node.id().name(), Put.expiring(PRESENCE)))
-                        .thenMany(Flux.empty()),
-                visitors::remove,
-                (here, failure) -> Mono.empty(),
-                visitors::remove);
+        return Flux.defer(() ->
+                        visitors.track(UUID.randomUUID().toString(), node.id().name(), Duration.ZERO, views))
+                .onBackpressureLatest();
     }
 }

@@ -9,6 +9,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,20 +56,29 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class GuideChatTest {
 
+    private final Path folder;
     private final URLClassLoader page;
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<ConfigurableApplicationContext> running = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
 
     GuideChatTest(@TempDir Path folder) throws IOException {
-        String code = Files.readString(Path.of("../docs/guide/chat.md")).split("```(java)?\n", -1)[1];
+        this.folder = folder;
+        page = new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
+        compile(UnaryOperator.identity());
+    }
+
+    /** Compiles the page with half of its grace period. A test may repeat that before it starts an instance. */
+    private void compile(UnaryOperator<String> change) throws IOException {
+        String code = change.apply(
+                        Files.readString(Path.of("../docs/guide/chat.md")).split("```(java)?\n", -1)[1])
+                .replace("GRACE = Duration.ofSeconds(10)", "GRACE = Duration.ofSeconds(5)");
         Path source = Files.writeString(folder.resolve("Chat.java"), code);
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String[] arguments = {"-parameters", "-proc:none", "-d", folder.toString(), source.toString()};
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments))
                 .as(errors.toString(StandardCharsets.UTF_8))
                 .isZero();
-        page = new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
     }
 
     /** Gives each instance event loops of its own, since it closes them. */
@@ -84,6 +96,7 @@ class GuideChatTest {
     /** A connection to a room. */
     private final class Client implements WebSocket.Listener {
         private final Queue<String> texts = new ConcurrentLinkedQueue<>();
+        private final Queue<List<String>> allOnline = new ConcurrentLinkedQueue<>();
         private final StringBuilder frame = new StringBuilder();
         private final CompletableFuture<Integer> closed = new CompletableFuture<>();
         private final WebSocket socket;
@@ -111,6 +124,7 @@ class GuideChatTest {
                             .valueStream()
                             .map(JsonNode::asString)
                             .toList();
+                    allOnline.add(online);
                 } else {
                     texts.add(json.get("text").asString().strip());
                 }
@@ -236,6 +250,54 @@ class GuideChatTest {
                 .as("the reader has not waited for the disconnection")
                 .contains("stalled");
         reader.expectOnline("reader");
+    }
+
+    @Test
+    void silentClientGoesOfflineWhileOneThatAnswersPingsStaysAndOnlyTextIsAMessage() throws Exception {
+        compile(code -> code.replace("PING = Duration.ofSeconds(15)", "PING = Duration.ofSeconds(1)"));
+        ConfigurableApplicationContext instance = start();
+        Client quiet = new Client(instance, "lobby/quiet");
+        Client silent = new Client(instance, "lobby/silent");
+        silent.expectOnline("quiet", "silent");
+
+        silent.isStalled = true;
+        assertThat(quiet.socket.sendBinary(ByteBuffer.allocate(1), true)).succeedsWithin(LIMIT);
+        quiet.send("last");
+
+        quiet.expectOnline("quiet");
+        quiet.expect(List.of("last"));
+        assertThat(quiet.closed).isNotDone();
+    }
+
+    @Test
+    void messagesJustBeforeAnOrderlyCloseAreStoredInTheirOrder() throws Exception {
+        ConfigurableApplicationContext instance = start();
+        for (int room = 0; room < 10; room++) {
+            CompletableFuture<?> busy = CompletableFuture.runAsync(() -> BusyLoop.occupy(nodeOf(instance), 100));
+            Client hasty = new Client(instance, "room" + room + "/hasty");
+            numbers(0, 50).forEach(hasty::send);
+            assertThat(CompletableFuture.allOf(hasty.socket.sendClose(WebSocket.NORMAL_CLOSURE, ""), busy))
+                    .succeedsWithin(LIMIT);
+
+            new Client(instance, "room" + room + "/reader").expect(numbers(0, 50));
+        }
+    }
+
+    @Test
+    void clientThatReconnectsInADeploymentStaysOnline() throws Exception {
+        ConfigurableApplicationContext old = start();
+        ConfigurableApplicationContext next = start(nodeOf(old));
+        Client moving = new Client(old, "lobby/moving");
+        Client watching = new Client(next, "lobby/watching");
+        watching.expectOnline("moving", "watching");
+        watching.allOnline.clear();
+
+        old.close();
+        assertThat(moving.closed).succeedsWithin(LIMIT);
+        new Client(next, "lobby/moving").send("back");
+
+        watching.expect(List.of("back"));
+        assertThat(watching.allOnline).allMatch(users -> users.contains("moving"));
     }
 
     @Test
