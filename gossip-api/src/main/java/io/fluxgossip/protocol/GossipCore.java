@@ -523,7 +523,7 @@ public final class GossipCore {
             case AGREEMENT_REQUEST -> ifOpen(timer, parts.agreement::onTimer);
             case GARBAGE_COLLECTION -> context.garbageCollection().onTimer(timer.number());
             case EXPIRY -> ifOpen(timer, topic -> topic.expireDue(timer.number()));
-            case ROOM_CHECK -> ifOpen(timer, topic -> topic.fullTopicPolicy().checkForRefused());
+            case ROOM_CHECK -> ifOpen(timer, parts.syncs::checkForRoom);
             case RESTORE_OWNED -> ifOpen(timer, parts.syncs::restoreOwnedValues);
             case MEMBER_ROUND -> parts.membership.runRound();
             case PROBE_TIMEOUT -> parts.membership.onProbeTimeout(Objects.requireNonNull(timer.peer()), timer.number());

@@ -13,7 +13,10 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.GossipException;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -292,5 +295,24 @@ class FullNodeTest {
         assertThatExceptionOfType(WriteRefusedException.class)
                 .isThrownBy(topic.put("other", "v")::block)
                 .matches(GossipException::isTransient);
+    }
+
+    @Test
+    void nodeBehindAFullNeighbourFetchesARefusedEntryAtItsNextCheckForRoom() {
+        TopicSpec<String, String> inLine =
+                TestNodes.SPEC.topology(Topology.line()).mode(Mode.async(Duration.ofMinutes(10)));
+        try (SimulatedCluster line = SimulatedCluster.of(3, 1)) {
+            line.node("n2").topic(inLine.maxKeys(1)).put("middle", "v").block();
+            Topic<String, String> last = line.node("n3").topic(inLine.maxKeys(2));
+            last.put("brief", "v", Put.expiring(Duration.ofSeconds(10))).block();
+            line.advance(Duration.ofSeconds(2));
+            line.node("n1").topic(inLine).put("far", "v").block();
+            line.advance(Duration.ofSeconds(2));
+            assertThat(last.keys()).containsOnly("middle", "brief");
+
+            line.advance(Duration.ofSeconds(35));
+
+            assertThat(last.keys()).containsOnly("middle", "far");
+        }
     }
 }

@@ -227,6 +227,14 @@ public final class PeerSyncs implements PullRequests {
         }
     }
 
+    /** Requests refused entries again if there is room. The neighbours in a topology may have refused them too. */
+    public void checkForRoom(OpenTopic topic) {
+        boolean hasRoom = topic.fullTopicPolicy().checkForRefused();
+        if (hasRoom && topic.hasTopology()) {
+            compareWithAll(topic);
+        }
+    }
+
     /** Compares all topics with one peer, as soon as it is connected and idle. */
     public void compareAllTopics(PeerLink link) {
         PeerSync.of(link).waiting().dueTopics().addAll(topics.namesReadableBy(link.peer()));

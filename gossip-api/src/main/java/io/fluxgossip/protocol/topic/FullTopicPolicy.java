@@ -116,21 +116,25 @@ public final class FullTopicPolicy {
      * Lets peers send the refused entries again if there is room for a sixteenth of them. Peers then send all of them,
      * so with less room this happens only at the 1st, 2nd, 4th, 8th... check. Without any room it happens only if some
      * of them may have been deleted or have expired.
+     *
+     * @return whether there was room for a sixteenth
      */
-    public void checkForRefused() {
+    public boolean checkForRefused() {
         alarm.onFired();
         boolean followsLastCheck = context.nowMillis() - lastRoomCheckMillis <= 2 * ROOM_CHECK_MILLIS;
         roomChecks = followsLastCheck ? roomChecks + 1 : 1;
         lastRoomCheckMillis = context.nowMillis();
         Capacity capacity = replica.capacity();
         dropHiddenUntil(() -> capacity.hasRoomForRefused(capacity.refusedKeys()));
-        if (capacity.hasRoomForRefused(Math.max(1, capacity.refusedKeys() / REFETCH_DIVISOR))) {
+        boolean hasRoom = capacity.hasRoomForRefused(Math.max(1, capacity.refusedKeys() / REFETCH_DIVISOR));
+        if (hasRoom) {
             roomChecks = 0;
             replica.forgetRefused();
         } else if (Integer.bitCount(roomChecks) == 1 && (capacity.hasRoomForRefused(1) || replica.areRefusalsStale())) {
             replica.forgetRefused();
         }
         commit.accept(List.of()); // schedules the next check if room is still lacking
+        return hasRoom;
     }
 
     /** Returns how much this node holds if it has refused writes; null otherwise. */
