@@ -188,6 +188,7 @@ public final class GossipCore {
         if (!topics.contains(config.name())) {
             OpenTopic topic = parts.addTopic(config, replica);
             parts.modes.onOpened(topic);
+            topic.trackRestoredEntries();
             parts.syncs.compareWithAll(topic);
             parts.holderReports.onTopicOpened(topic);
             parts.confirmations.onTopicOpened(topic.name());

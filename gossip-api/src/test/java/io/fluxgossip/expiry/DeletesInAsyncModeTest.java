@@ -4,13 +4,17 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,5 +80,30 @@ class DeletesInAsyncModeTest {
         topics.add(cluster.add("new").topic(SPEC));
 
         expectNoKeysAfter(INTERVAL.multipliedBy(6));
+    }
+
+    @Test
+    void durableTopicThatIsOpenedAfterASwitchKeepsItsRestoredDeletes() {
+        TopicSpec<String, String> spec = SPEC.durable();
+        MemoryStorage disk = new MemoryStorage(1);
+        topics.add(cluster.add("durable", node -> node.storage(disk)).topic(spec));
+        switchTo(SLOW);
+        topics.get(0).remove("k").block();
+        cluster.advance(ofSeconds(5));
+        cluster.crash("durable");
+        cluster.advance(ofMinutes(2));
+        MeterRegistry meters = new SimpleMeterRegistry();
+        GossipNode restarted =
+                cluster.restart("durable", node -> node.storage(disk).meters(meters));
+        cluster.advance(ofSeconds(5));
+
+        restarted.topic(spec);
+        cluster.advance(ofSeconds(5));
+
+        assertThat(meters.get("flux.gossip.tombstones")
+                        .tag("topic", spec.name())
+                        .gauge()
+                        .value())
+                .isOne();
     }
 }

@@ -117,6 +117,10 @@ public final class OpenTopic {
         replica.setMembers(new ReplicaMembers());
         replica.capacity().setPartial(config.isPartial());
         replica.capacity().setPeerCount(peers.size());
+    }
+
+    /** Tracks the entries from a journal. Called once the topic has its mode, which decides how long deletes stay. */
+    public void trackRestoredEntries() {
         if (config.isDurable() && retention instanceof StateRetention state) {
             state.trackRestoredEntries();
             if (context.physicalClock().isStepUndecided()) {
