@@ -117,7 +117,9 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         }
         Effect effect = new Effect(carried, removed, new HashSet<>(), new HashSet<>(), new TreeSet<>());
         for (Write earlier : writes) {
-            if (earlier.key.equals(key) && world.mayHaveReached(earlier.writer, earlier.at, instance)) {
+            // A write that waits for the check is applied later, so one of this very moment can reach it too.
+            long sentAt = mayWriteAfterFetching(instance) ? Math.min(earlier.at, world.now() - 1) : earlier.at;
+            if (earlier.key.equals(key) && world.mayHaveReached(earlier.writer, sentAt, instance)) {
                 effect.possibly.add(earlier);
                 // A waiting write "replaces the values that have arrived meanwhile".
                 if (replacesAll && mayWriteAfterFetching(instance)) {
