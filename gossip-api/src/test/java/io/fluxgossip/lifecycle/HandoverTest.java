@@ -10,6 +10,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
@@ -137,6 +138,31 @@ class HandoverTest {
             cluster.runUntil(left::isDone);
 
             assertThat(left).isCompleted();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, 1000, 35", "1000, 40000, 10"})
+    @Tag("slow")
+    void leaveHandsOverManyMegabytesBehindAGapDespiteALongRoundTrip(int keys, int valueBytes, int latencyMillis) {
+        WritesBehindAGap.expectTransferBy(keys, valueBytes, ofMillis(latencyMillis), (node, topic) -> node.leave());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 4})
+    void fullMemberDoesNotKeepTheLastWritesFromAHealthyOne(long seed) {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.async(ofMinutes(10)));
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, seed).latency(ofMillis(1), ofMillis(2))) {
+            Topic<String, byte[]> healthy = cluster.node("n2").topic(spec);
+            cluster.node("n3").topic(spec.maxKeys(10).partial());
+            SteadyWrites writes = new SteadyWrites(cluster, spec);
+            writes.start(cluster.bandwidth("n1", 125_000_000).node("n1"), ofMillis(10));
+            cluster.advance(ofSeconds(3));
+
+            assertThat(leave(cluster, "n1")).isLessThan(ofSeconds(6));
+
+            assertThat(SteadyWrites.countLacking(healthy, writes.completedOn(cluster.node("n1"))))
+                    .isZero();
         }
     }
 }

@@ -34,8 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handover implements Wait.Machine {
 
+    /** {@link Phase#LAST_CHANCE} begins when the time until the limit, divided by this number, is left. */
+    private static final int LAST_CHANCE_DIVISOR = 5;
+
     private enum Phase {
         WHILE_WRITING,
+        /** Some member is still behind, and time is running out. Writes have stopped for the sake of the others. */
+        LAST_CHANCE,
         FINISHING
     }
 
@@ -92,14 +97,34 @@ final class Handover implements Wait.Machine {
             return quorumMembers.wasLastDepartureFailure() ? WaitStatus.ASKING : WaitStatus.MET;
         }
         if (!catchUp()) {
+            if (phase == Phase.WHILE_WRITING) {
+                catchUps.values().forEach(this::sendLastWritesIfDue);
+            }
             return phase == Phase.WHILE_WRITING ? WaitStatus.ASKING : WaitStatus.CAUGHT_UP;
         }
-        if (phase == Phase.WHILE_WRITING) {
+        if (phase != Phase.FINISHING) {
             progressMillis = wait.now();
             phase = Phase.FINISHING;
             return advance();
         }
         return WaitStatus.MET;
+    }
+
+    /**
+     * A member that stays behind, such as a full one, must not keep the latest writes from those that have caught up.
+     * Unless the topic pushes, they get them by an exchange before the handover gives up.
+     */
+    private void sendLastWritesIfDue(OutboundCatchUp catchUp) {
+        long limitMillis = Math.min(wait.lateMillis(), idleMillis());
+        long dueMillis = limitMillis - (limitMillis - catchUp.startMillis) / LAST_CHANCE_DIVISOR;
+        if (!catchUp.topic.mode().pushes() && wait.isDueElseWakeAt(dueMillis) && catchUp.isOutdated()) {
+            for (NodeId member : catchUp.topic.recipients().all()) {
+                if (catchUp.isDone(member)) {
+                    catchUp.transfer.compare(member, catchUp.topic);
+                    phase = Phase.LAST_CHANCE;
+                }
+            }
+        }
     }
 
     /** Follows the topics as they are opened and closed. Once writes have stopped, the last ones are included. */

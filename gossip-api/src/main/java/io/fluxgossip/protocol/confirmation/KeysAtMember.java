@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
-import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proves by keys that a member holds the writes of this node. The missing writes are listed in requests until the
@@ -40,6 +40,9 @@ final class KeysAtMember extends KeyProof {
     /** Number of writes that one repair pushes at most. */
     private static final int REPAIRED_WRITES = DigestRequest.Writes.MOST;
 
+    /** Largest number of messages that a handover pushes before its next question. */
+    private static final int MAX_HANDOVER_MESSAGES = 16;
+
     /** Factor by which each confirmation raises {@link #maxListed}. */
     private static final int LIST_GROWTH = 4;
 
@@ -60,8 +63,11 @@ final class KeysAtMember extends KeyProof {
     /** Largest number of writes in a list. It is low after a list has had no answer in time. */
     private int maxListed = Integer.MAX_VALUE;
 
-    /** Number of missing writes when the running proof last handed some over; empty if it has not. */
-    private OptionalInt missingAtHandover = OptionalInt.empty();
+    /** The last push of a handover in the running proof; null if there was none. */
+    private @Nullable HandedOver handedOver;
+
+    /** The size of a push in messages and in writes, and the number of writes that were missing before it. */
+    private record HandedOver(int messages, int writes, int missing) {}
 
     /** Whether a proof has had bulk to confirm since the member was last late. */
     private boolean hasKeptUpWithBulk;
@@ -93,7 +99,7 @@ final class KeysAtMember extends KeyProof {
         }
         hasKeptUpWithBulk |= missingWrites.size() >= BULK_WRITES;
         wasLate = false;
-        missingAtHandover = OptionalInt.empty();
+        handedOver = null;
         unrepaired.clear();
     }
 
@@ -121,8 +127,9 @@ final class KeysAtMember extends KeyProof {
             wasLate = true;
             removeWritesNoLongerHeld();
         }
-        if (missingAtHandover.isPresent()) {
-            return listRequest(number, KeyComparison.firstThatFit(firstMissing(REPAIRED_WRITES), maxBytes));
+        if (handedOver != null) {
+            // The answer also has to name the writes for the next push, which may be twice as large.
+            return listRequest(number, KeyComparison.firstThatFit(firstMissing(3 * handedOver.writes + 1), maxBytes));
         }
         boolean isSample = needsSample();
         allowance = Allowance.SAMPLE;
@@ -135,13 +142,13 @@ final class KeysAtMember extends KeyProof {
         return missingWrites.values().stream().limit(count).toList();
     }
 
-    /** Copies of a list would fill the line that delays its answer, so a sample takes its place. */
+    /** Copies of a list would fill the line that delays its answer, so a sample takes its place. Its confirmation allows half of the list. */
     @Override
     public boolean tryWithdraw(ReceiptRequest unanswered) {
-        if (unanswered.writes().size() <= SAMPLE_WRITES || missingAtHandover.isPresent()) {
+        if (unanswered.writes().size() <= SAMPLE_WRITES || handedOver != null) {
             return false;
         }
-        maxListed = SAMPLE_WRITES;
+        maxListed = Math.max(SAMPLE_WRITES, unanswered.writes().size() / 2 / LIST_GROWTH);
         return true;
     }
 
@@ -199,7 +206,7 @@ final class KeysAtMember extends KeyProof {
             next.add(unrepaired.remove());
         }
         if (!next.isEmpty()) {
-            transfer.pushOrOffer(member, topic, next);
+            transfer.push(member, topic, next);
         } else if (wasLate) {
             transfer.offer(member, topic, sample());
         } else {
@@ -207,11 +214,16 @@ final class KeysAtMember extends KeyProof {
         }
     }
 
+    /** Pushes double while answers are prompt, so that neither a long round trip nor a thin line holds them up. */
     @Override
-    public boolean handOver(NodeId member, WriteTransfer transfer) {
-        OptionalInt before = missingAtHandover;
-        missingAtHandover = OptionalInt.of(missingWrites.size());
-        transfer.push(member, topic, unrepaired.isEmpty() ? firstMissing(REPAIRED_WRITES) : unrepaired);
-        return !missingAtHandover.equals(before);
+    public boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
+        HandedOver last = handedOver;
+        boolean isAdvancing = last == null || last.missing != missingWrites.size();
+        int messages =
+                last != null && isAdvancing && wasPrompt ? Math.min(MAX_HANDOVER_MESSAGES, 2 * last.messages) : 1;
+        int writes =
+                transfer.handOver(member, topic, unrepaired.isEmpty() ? missingWrites.values() : unrepaired, messages);
+        handedOver = new HandedOver(messages, writes, missingWrites.size());
+        return isAdvancing;
     }
 }

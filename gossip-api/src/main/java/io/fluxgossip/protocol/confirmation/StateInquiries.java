@@ -443,7 +443,8 @@ final class StateInquiries {
                 reportProgress();
             }
             proof.applyAnswer(Objects.requireNonNull(question).request, answer);
-            if (isBehind() && isHandover() && proof.handOver(member, transfer)) {
+            boolean wasPrompt = context.nowMillis() - progressMillis < router.answerMillis();
+            if (isBehind() && isHandover() && proof.handOver(member, transfer, wasPrompt)) {
                 reportProgress();
             } else if (isMemberBehind) {
                 awaitMember(answer.receipt());

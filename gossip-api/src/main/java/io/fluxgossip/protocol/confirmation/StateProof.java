@@ -68,11 +68,12 @@ interface StateProof {
     default void repair(NodeId member, WriteTransfer transfer) {}
 
     /**
-     * Pushes one message of the missing writes, which the next request then lists.
+     * Pushes the first missing writes, which the next request then lists.
      *
+     * @param wasPrompt whether the member has answered within the usual time, so that its line may carry more
      * @return false if as many are missing as at the previous push, so that the next request should wait for a timeout
      */
-    default boolean handOver(NodeId member, WriteTransfer transfer) {
+    default boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
         return false;
     }
 

@@ -18,8 +18,13 @@ public interface WriteTransfer {
     /** Pushes the current entry of each key that a peer lacks, as many as fit into one message. */
     void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
 
-    /** Works like {@link #push}, but only offers bulk, since the peer knows whether it is on its way. */
-    void pushOrOffer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);
+    /**
+     * Pushes the current entries of the first keys that a peer lacks, also bulk, which {@link #push} only offers.
+     *
+     * @param messages about how many messages the entries may fill
+     * @return the number of keys, from the first one on, that are on their way
+     */
+    int handOver(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking, int messages);
 
     /** Offers the current entries of a few keys that a peer lacks. It requests those that are not on their way. */
     void offer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking);

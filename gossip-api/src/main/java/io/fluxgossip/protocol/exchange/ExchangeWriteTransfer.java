@@ -10,14 +10,15 @@ import io.fluxgossip.protocol.link.PushQueue;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.Delta;
-import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -72,15 +73,6 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
 
     @Override
     public void push(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
-        send(peer, topic, lacking, /* offersBulk= */ false);
-    }
-
-    @Override
-    public void pushOrOffer(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
-        send(peer, topic, lacking, /* offersBulk= */ true);
-    }
-
-    private void send(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking, boolean offersBulk) {
         SortedSet<Version> versions = currentVersions(peer, topic, lacking);
         if (versions.isEmpty()) {
             return;
@@ -88,14 +80,11 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
         PeerLink link = syncs.with(peer).link();
         // The largest entry that a peer accepts is known only when it is connected.
         if (link.isUp()) {
-            Budget budget = new Budget(context.config().deltaBytes(), link.largestEntry());
-            Delta entries = topic.replica()
-                    .deltaBuilder()
-                    .writesWithVersions(versions, budget)
-                    .delta();
-            if (!offersBulk || WireSize.delta(entries) < PushQueue.BULK_BYTES) {
+            Delta entries = firstMessageOf(versions, topic, link);
+            if (WireSize.delta(entries) < PushQueue.BULK_BYTES) {
                 outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
             } else {
+                // The peer knows whether these writes are on their way.
                 offerVersions(
                         link,
                         topic,
@@ -104,6 +93,37 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
                                 .toList());
             }
         }
+    }
+
+    @Override
+    public int handOver(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking, int messages) {
+        List<HashedWrite> first = new ArrayList<>();
+        long bytesLeft = (long) messages * context.config().deltaBytes();
+        for (Iterator<HashedWrite> writes = lacking.iterator(); writes.hasNext() && bytesLeft > 0; ) {
+            HashedWrite write = writes.next();
+            first.add(write);
+            bytesLeft -= HashedWrite.BYTES + topic.replica().heldWrites().payloadBytesOf(write.keyHash());
+        }
+        PeerLink link = syncs.with(peer).link();
+        SortedSet<Version> unsent = currentVersions(peer, topic, first);
+        while (link.isUp() && !unsent.isEmpty()) {
+            Delta entries = firstMessageOf(unsent, topic, link);
+            if (entries.isEmpty()) {
+                break;
+            }
+            outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
+            Run last = entries.runs().get(entries.runs().size() - 1);
+            unsent.headSet(new Version(last.upTo() + 1, last.origin())).clear();
+        }
+        return first.size();
+    }
+
+    private Delta firstMessageOf(SortedSet<Version> versions, OpenTopic topic, PeerLink link) {
+        Budget budget = new Budget(context.config().deltaBytes(), link.largestEntry());
+        return topic.replica()
+                .deltaBuilder()
+                .writesWithVersions(versions, budget)
+                .delta();
     }
 
     @Override
@@ -121,12 +141,11 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
     }
 
     /**
-     * Returns the versions that the keys have now, as many as one request can name, without those about to be pushed.
+     * Returns the versions that the keys have now, without those about to be pushed.
      */
     private SortedSet<Version> currentVersions(NodeId peer, OpenTopic topic, Collection<HashedWrite> lacking) {
         return lacking.stream()
                 .filter(write -> !isWaitingToBePushed(peer, topic, write.version()))
-                .limit(DigestRequest.Writes.MOST)
                 .flatMap(write -> Stream.ofNullable(topic.replica().heldWrites().lastWriteOf(write.keyHash())))
                 .map(HashedWrite::version)
                 .collect(Collectors.toCollection(() ->

@@ -43,6 +43,12 @@ public final class HeldWrites {
         return delete == null ? null : new HashedWrite(keyHash, delete, /* ended= */ true);
     }
 
+    /** Returns the size of the key and value that are held for a key; 0 if there are none. */
+    public int payloadBytesOf(long keyHash) {
+        Entry entry = keyIndex.entries().findByKeyHash(keyHash);
+        return entry == null ? 0 : entry.payloadBytes();
+    }
+
     /** Returns the origin of the {@linkplain #lastWriteOf last write} to a key; null if none is held. */
     public @Nullable NodeId lastWriterOf(long keyHash) {
         HashedWrite last = lastWriteOf(keyHash);
