@@ -84,11 +84,12 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      *
      * <p>When the stream completes, fails or is cancelled, the value of the key loses its owner and expires after
      * {@code grace}, also on a node that is overloaded or full. That happens only if this node still owns the key, and
-     * no later subscription has tracked it. <b>Nothing is restored: any later write wins.</b> So give each subscription
-     * a key of its own.
+     * no later subscription has tracked it. <b>Nothing is restored: any later write wins,</b> once this node has
+     * received it. So give each subscription a key of its own.
      *
      * <p>If the node or the topic is closed or held back first, the value stays until the node ends. For a grace period
      * at a shutdown, call {@link GossipNode#completeStreams} before {@link GossipNode#leave()}, as Spring Boot does.
+     * A subscription after that writes nothing, and completes.
      *
      * @param grace how long the value stays after the stream; zero removes it at once
      * @return the elements of {@code during}. Fails without subscribing to it if the write is refused. Completes at the

@@ -209,6 +209,7 @@ class TrackTest {
                 .verify(GRACE);
 
         assertThat(track(here, "late")).isCompleted();
+        assertThat(here.get("k")).isEqualTo("v");
         during.assertNoSubscribers();
     }
 

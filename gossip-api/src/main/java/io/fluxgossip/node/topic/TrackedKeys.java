@@ -81,7 +81,7 @@ final class TrackedKeys {
         }
 
         private boolean tryOwn() {
-            if (!phase.compareAndSet(Phase.WAITING, Phase.BEGUN)) {
+            if (streamsCompleted.hasHappened() || !phase.compareAndSet(Phase.WAITING, Phase.BEGUN)) {
                 return false;
             }
             writer.apply(write);
