@@ -148,6 +148,29 @@ class HandoverTest {
         WritesBehindAGap.expectTransferBy(keys, valueBytes, ofMillis(latencyMillis), (node, topic) -> node.leave());
     }
 
+    /** The burst is written when the digests are equal, and the keys are about to be compared. */
+    @ParameterizedTest
+    @CsvSource({"1250000, 3000, 6", "125000, 600, 3"})
+    void burstDuringALeaveCrossesTheLineOnceForEachMember(int bytesPerSecond, int keys, int members) {
+        TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(Mode.async(ofSeconds(30)));
+        try (SimulatedCluster cluster = SimulatedCluster.of(members, 1).latency(ofMillis(20), ofMillis(21))) {
+            List<Topic<String, byte[]>> topics = cluster.topics(spec);
+            cluster.advance(ofSeconds(9));
+            cluster.bandwidth("n1", bytesPerSecond);
+            topics.get(0).put("first", new byte[1]).block();
+            CompletableFuture<?> left = cluster.node("n1").leave().toFuture();
+            cluster.advance(ofMillis(80));
+
+            IntStream.range(0, keys)
+                    .forEach(
+                            key -> topics.get(0).put("k" + key, new byte[1_000]).block());
+
+            Duration onceForEach = ofSeconds(1_000L * keys * (members - 1)).dividedBy(bytesPerSecond);
+            assertThat(cluster.runUntil(left::isDone)).isLessThan(onceForEach.plusSeconds(1));
+            assertThat(topics.subList(1, members)).extracting(Topic::size).containsOnly(keys + 1);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4})
     void fullMemberDoesNotKeepTheLastWritesFromAHealthyOne(long seed) {

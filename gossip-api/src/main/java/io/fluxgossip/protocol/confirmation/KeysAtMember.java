@@ -43,6 +43,9 @@ final class KeysAtMember extends KeyProof {
     /** Largest number of messages that a handover pushes before its next question. */
     private static final int MAX_HANDOVER_MESSAGES = 16;
 
+    /** Size from which a handover leaves this node's own writes to an exchange. */
+    private static final int BURST_BYTES = 256 << 10;
+
     /** Factor by which each confirmation raises {@link #maxListed}. */
     private static final int LIST_GROWTH = 4;
 
@@ -63,11 +66,14 @@ final class KeysAtMember extends KeyProof {
     /** Largest number of writes in a list. It is low after a list has had no answer in time. */
     private int maxListed = Integer.MAX_VALUE;
 
-    /** The last push of a handover in the running proof; null if there was none. */
+    /** The last push of a handover; null once the member has confirmed a whole list. */
     private @Nullable HandedOver handedOver;
 
     /** The size of a push in messages and in writes, and the number of writes that were missing before it. */
     private record HandedOver(int messages, int writes, int missing) {}
+
+    /** Whether a handover has left writes of the running proof to an exchange. */
+    private boolean hasStartedExchange;
 
     /** Whether a proof has had bulk to confirm since the member was last late. */
     private boolean hasKeptUpWithBulk;
@@ -100,6 +106,7 @@ final class KeysAtMember extends KeyProof {
         hasKeptUpWithBulk |= missingWrites.size() >= BULK_WRITES;
         wasLate = false;
         handedOver = null;
+        hasStartedExchange = false;
         unrepaired.clear();
     }
 
@@ -164,6 +171,7 @@ final class KeysAtMember extends KeyProof {
     void onListAnswered(ReceiptRequest request, Receipt receipt, KeyFindings findings) {
         if (receipt == Receipt.HELD) {
             allowance = Allowance.ANY_LIST;
+            handedOver = null;
             maxListed = (int) Math.min(Integer.MAX_VALUE, (long) LIST_GROWTH * maxListed);
         }
         if (request.ranges() == null) {
@@ -214,10 +222,20 @@ final class KeysAtMember extends KeyProof {
         }
     }
 
-    /** Pushes double while answers are prompt, so that neither a long round trip nor a thin line holds them up. */
+    /**
+     * Pushes double while answers are prompt, so that neither a long round trip nor a thin line holds them up.
+     *
+     * <p>A burst that was written during the handover goes by an exchange first. Pushes of it would show the member a
+     * gap, and then compete with the stream that fills it.
+     */
     @Override
     public boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
         HandedOver last = handedOver;
+        if (last == null && (!hasStartedExchange || transfer.isLineBusy(member)) && lacksOwnBurst()) {
+            hasStartedExchange = true;
+            transfer.compare(member, topic);
+            return false;
+        }
         boolean isAdvancing = last == null || last.missing != missingWrites.size();
         int messages =
                 last != null && isAdvancing && wasPrompt ? Math.min(MAX_HANDOVER_MESSAGES, 2 * last.messages) : 1;
@@ -225,5 +243,13 @@ final class KeysAtMember extends KeyProof {
                 transfer.handOver(member, topic, unrepaired.isEmpty() ? missingWrites.values() : unrepaired, messages);
         handedOver = new HandedOver(messages, writes, missingWrites.size());
         return isAdvancing;
+    }
+
+    private boolean lacksOwnBurst() {
+        long ownBytes = missingWrites.values().stream()
+                .filter(write -> write.version().origin().equals(replica.writer()))
+                .mapToLong(write -> HashedWrite.BYTES + replica.heldWrites().payloadBytesOf(write.keyHash()))
+                .sum();
+        return ownBytes >= BURST_BYTES;
     }
 }

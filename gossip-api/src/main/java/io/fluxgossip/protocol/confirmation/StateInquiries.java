@@ -480,7 +480,7 @@ final class StateInquiries {
             if (!isAwaited()) {
                 return;
             }
-            if (proof.isAwaitingArrivals() && transfer.isReceiving(topic)) {
+            if (isLineBusy() && (proof.isAwaitingArrivals() || (isBehind() && isHandover()))) {
                 reportProgress();
             }
             long patienceMillis = isUnanswered() ? BUSY_ANSWER_MILLIS : BUSY_RETRY_MILLIS;

@@ -71,7 +71,7 @@ interface StateProof {
      * Pushes the first missing writes, which the next request then lists.
      *
      * @param wasPrompt whether the member has answered within the usual time, so that its line may carry more
-     * @return false if as many are missing as at the previous push, so that the next request should wait for a timeout
+     * @return false if the next request should wait for a timeout, as when as many are missing as at the previous push
      */
     default boolean handOver(NodeId member, WriteTransfer transfer, boolean wasPrompt) {
         return false;
