@@ -375,7 +375,9 @@ final class LocalNode implements GossipNode, NodeInternals {
         }
     }
 
-    /** Waits despite interrupts, which are a usual reason for closing, and keeps the flag. Returns false at the limit. */
+    /**
+     * Waits despite interrupts, which are a usual reason for closing, and keeps the flag. Returns false at the limit.
+     */
     private boolean awaitClosed() {
         long deadlineNanos = System.nanoTime() + MAX_CLOSING_TIME.toNanos();
         boolean wasInterrupted = false;

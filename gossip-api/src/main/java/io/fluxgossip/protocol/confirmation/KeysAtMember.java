@@ -149,7 +149,10 @@ final class KeysAtMember extends KeyProof {
         return missingWrites.values().stream().limit(count).toList();
     }
 
-    /** Copies of a list would fill the line that delays its answer, so a sample takes its place. Its confirmation allows half of the list. */
+    /**
+     * Copies of a list would fill the line that delays its answer, so a sample takes its place. Its confirmation allows
+     * half of the list.
+     */
     @Override
     public boolean tryWithdraw(ReceiptRequest unanswered) {
         if (unanswered.writes().size() <= SAMPLE_WRITES || handedOver != null) {

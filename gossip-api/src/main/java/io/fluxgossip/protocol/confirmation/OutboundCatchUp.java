@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.stream.StreamSupport;
 
 /**
- * The {@link CatchUp} in which peers receive what this node held at the start, for a {@link Handover}. An observer hands
- * over only its own writes, since members accept no others from it.
+ * The {@link CatchUp} in which peers receive what this node held at the start, for a {@link Handover}. An observer
+ * hands over only its own writes, since members accept no others from it.
  */
 final class OutboundCatchUp extends CatchUp {
 

@@ -249,7 +249,9 @@ final class Evictions {
         return hasRemoteEviction;
     }
 
-    /** Forgets an eviction whose entry has ended, so that the next one of another instance does not seem to replace it. */
+    /**
+     * Forgets an eviction whose entry has ended, so that the next one of another instance does not seem to replace it.
+     */
     void onEnded(String name, @Nullable String lastValue) {
         long endedNumber = parseNumbers(lastValue).getOrDefault(self, 0L);
         synchronized (own) {
