@@ -30,10 +30,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One randomized run that is harder than a {@link Storm}: nodes discover each other, join and leave by the hundred, and
- * each has its own limits and settings. The faults are drawn from {@link Fault}, and every invariant is checked after
- * every event. After the faults end, all nodes must agree on the members, then converge in every topic that they have
- * open, and then stop sending entries.
+ * One randomized run that is harder than a {@link CoreStorm}: nodes discover each other, join and leave by the hundred,
+ * and each has its own limits and settings. The faults are drawn from {@link Fault}, and every invariant is checked
+ * after every event. After the faults end, all nodes must agree on the members, then converge in every topic that they
+ * have open, and then stop sending entries.
  */
 public final class MixedFaultStorm implements LongConsumer {
 

@@ -19,7 +19,7 @@ class StormTest {
     @Test
     @Tag("storm")
     void invariantsHoldUnderFaultsAndReplicasConvergeAfterwards() {
-        StormSeeds.each("storm", SEEDS, new Storm(StormSeeds.trace())::run);
+        StormSeeds.each("storm", SEEDS, new CoreStorm(StormSeeds.trace())::run);
     }
 
     @Test
@@ -31,7 +31,7 @@ class StormTest {
     private static String trace() {
         StringBuilder hashes = new StringBuilder();
         for (long seed = 1; seed <= 8; seed++) {
-            hashes.append(Long.toHexString(new Storm().run(seed))).append('\n');
+            hashes.append(Long.toHexString(new CoreStorm().run(seed))).append('\n');
         }
         return hashes.toString();
     }

@@ -28,7 +28,7 @@ import java.util.function.LongConsumer;
  * deleted. Finally, rounds are set an hour apart: pushes alone must reach all nodes over slow connections, and lost
  * pushes must be requested when the next push reveals the gap.
  */
-public final class Storm implements LongConsumer {
+public final class CoreStorm implements LongConsumer {
 
     private static final List<String> TOPICS = List.of("alpha", "beta");
 
@@ -47,11 +47,11 @@ public final class Storm implements LongConsumer {
 
     private final Consumer<String> tracer;
 
-    public Storm() {
+    public CoreStorm() {
         this(line -> {});
     }
 
-    Storm(Consumer<String> tracer) {
+    CoreStorm(Consumer<String> tracer) {
         this.tracer = tracer;
     }
 
