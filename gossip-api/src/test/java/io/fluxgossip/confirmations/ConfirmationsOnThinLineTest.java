@@ -196,54 +196,8 @@ class ConfirmationsOnThinLineTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 1_000})
-    void leaveHandsOverWritesBehindAGap(int keys) {
-        WritesBehindAGap.expectTransferBy(keys, (node, topic) -> node.leave());
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {300, 1_000})
     void convergedBringsAMemberTheWritesBehindAGap(int keys) {
         WritesBehindAGap.expectTransferBy(
                 keys, (node, topic) -> topic.converged(Ack.of(2)).next());
-    }
-
-    /**
-     * Only n2 receives the first values. n1 supersedes them, and crashes while n3 fetches its history. So the digest of
-     * n3 covers writes that it does not hold.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void leaveHandsOverWritesThatADivergedMemberLacks(long seed) {
-        TopicSpec<String, byte[]> spec =
-                TopicSpec.of("t", Codec.utf8(), Codec.bytes()).mode(Mode.sync().repairEvery(ofSeconds(30)));
-        Flux<Map.Entry<String, byte[]>> entries = Flux.range(0, 2_000).map(key -> Map.entry("k" + key, new byte[100]));
-        try (SimulatedCluster cluster = SimulatedCluster.of(3, seed).latency(ofMillis(5))) {
-            List<Topic<String, byte[]>> topics = cluster.topics(spec);
-            Topic<String, byte[]> writer = topics.get(0);
-            Topic<String, byte[]> diverged = topics.get(2);
-            cluster.advance(ofSeconds(15));
-            cluster.partition("n3");
-            writer.putAll(entries).subscribe();
-            cluster.advance(ofMillis(200));
-            cluster.cut("n1", "n2");
-            writer.putAll(Flux.range(0, 300).map(key -> Map.entry("between" + key, new byte[1_000])))
-                    .then(writer.putAll(entries))
-                    .subscribe();
-            cluster.advance(ofMillis(20));
-            cluster.bandwidth("n1", 200_000);
-            cluster.heal();
-            cluster.partition("n2");
-            cluster.runUntil(() -> diverged.size() > 0);
-            cluster.crash("n1");
-            cluster.heal();
-            assertThat(diverged.keys()).noneMatch(key -> key.startsWith("k"));
-            Flux.interval(ofMillis(20), cluster.scheduler())
-                    .concatMap(tick -> topics.get(1).put("busy", new byte[1]))
-                    .subscribe(null, closed -> {});
-
-            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
-
-            assertThat(diverged.keys()).filteredOn(key -> key.startsWith("k")).hasSize(2_000);
-        }
     }
 }

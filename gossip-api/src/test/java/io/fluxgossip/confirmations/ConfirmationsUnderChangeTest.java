@@ -18,9 +18,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
@@ -36,9 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Acknowledgements, {@code await}, {@code ready} and {@code leave} while members are full, cut off, crash or join. */
@@ -132,56 +128,6 @@ class ConfirmationsUnderChangeTest {
             cluster.advance(ofMinutes(1));
 
             assertThat(topics).allSatisfy(topic -> assertThat(topic.snapshot()).isEmpty());
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 12", "5, 4", "40, 1"})
-    void newNodeHasRoomForWhatMembersWithTheSameBudgetHold(int smallTopics, int valuesOfEach) {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, node -> node.heapBudget(2 << 20))) {
-            Topic<String, String> large = cluster.topics(text("sessions")).get(0);
-            writeUntilRefused(large, 1_000, Integer.MAX_VALUE);
-            writeUntilRefused(large, 1_200, Integer.MAX_VALUE);
-            IntStream.range(0, smallTopics)
-                    .forEach(i ->
-                            writeUntilRefused(cluster.topics(text("flags" + i)).get(0), 1_000, valuesOfEach));
-            cluster.advance(LIMIT);
-
-            GossipNode next = cluster.add("n3");
-            IntStream.range(0, smallTopics).forEach(i -> next.topic(text("flags" + i)));
-            cluster.advance(LIMIT);
-            Topic<String, String> copy = next.topic(text("sessions"));
-            CompletableFuture<Void> ready = next.ready().toFuture();
-            cluster.advance(LIMIT);
-
-            assertThat(ready).isCompleted();
-            assertThat(copy.size())
-                    .isEqualTo(large.size())
-                    .isEqualTo(cluster.node("n2").topic(text("sessions")).size());
-        }
-    }
-
-    private static void writeUntilRefused(Topic<String, String> topic, int bytes, int atMost) {
-        Flux.range(0, atMost)
-                .concatMap(i -> topic.put("k" + i, "x".repeat(bytes)))
-                .onErrorComplete(WriteRefusedException.class)
-                .blockLast(LIMIT);
-    }
-
-    @Test
-    void nodeThatExchangesWholeDigestsIsNotReadyWithoutTheEntriesThatItHasRefused() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            TopicSpec<String, String> spec = SPEC.reconciliation(Reconciliation.handshake());
-            IntStream.range(0, 5)
-                    .forEach(i -> cluster.topics(spec).get(0).put("k" + i, "v").block(LIMIT));
-            cluster.advance(LIMIT);
-
-            Topic<String, String> small = cluster.add("n3").topic(spec.maxKeys(4));
-            cluster.advance(ofSeconds(10));
-            CompletableFuture<Void> ready = small.ready().toFuture();
-            cluster.advance(ofMinutes(2));
-
-            assertThat(ready).isNotDone();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Ack;
+import io.fluxgossip.Agreement;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Explanation;
 import io.fluxgossip.Held;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,5 +155,57 @@ class ReceiptsTest {
         cluster.runUntil(last::isDone);
         assertThat(last.join().isHeldByAll()).isTrue();
         assertThat(first.join().members()).hasSize(4);
+    }
+
+    @Test
+    void aConditionThatMatchesNoMemberFailsAtOnce() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        cluster.runUntilConverged();
+        CompletableFuture<?> held = topic.whenHeldBy(
+                        put(topic, "k"), Ack.members(member -> member.name().equals("typo")), Duration.ofMinutes(1))
+                .toFuture();
+        assertThat(cluster.runUntil(held::isDone)).isZero();
+        assertThatThrownBy(held::join)
+                .cause()
+                .isInstanceOf(NotHeldException.class)
+                .hasMessageContaining("cannot be held, since no member matches");
+    }
+
+    @Test
+    void joiningNodeAloneSatisfiesNeitherAckAllNorMajority() {
+        cluster.partition("n1", "n2", "n3", "n4", "n5");
+        Topic<String, String> topic = cluster.add("late").topic(SPEC);
+        Version version = put(topic, "k");
+        for (Ack wanted : List.of(Ack.all(), Ack.majority())) {
+            CompletableFuture<?> held =
+                    topic.whenHeldBy(version, wanted, Duration.ofSeconds(5)).toFuture();
+            cluster.runUntil(held::isDone);
+            assertThatThrownBy(held::join).cause().isInstanceOf(NotHeldException.class);
+        }
+    }
+
+    @Test
+    void isolatedNodeAloneDoesNotSatisfyAckAll() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        cluster.runUntilConverged();
+        cluster.partition("n1");
+        cluster.advance(Duration.ofMinutes(1));
+        CompletableFuture<?> held = topic.whenHeldBy(put(topic, "k"), Ack.all(), Duration.ofSeconds(5))
+                .toFuture();
+        cluster.runUntil(held::isDone);
+        assertThatThrownBy(held::join).cause().isInstanceOf(NotHeldException.class);
+    }
+
+    @Test
+    void isolatedNodeReportsNoCompleteAgreement() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        IntStream.range(0, 10).forEach(i -> topic.put("k" + i, "v").subscribe());
+        cluster.runUntilConverged();
+        cluster.partition("n1");
+        cluster.advance(Duration.ofMinutes(1));
+        List<Agreement> received = new ArrayList<>();
+        topic.agreement().subscribe(received::add);
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(received).isNotEmpty().noneMatch(Agreement::isComplete);
     }
 }

@@ -1,11 +1,15 @@
 package io.fluxgossip.lifecycle;
 
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.Codec;
+import io.fluxgossip.EventSpec;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
@@ -14,14 +18,18 @@ import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.SteadyWrites;
+import io.fluxgossip.testing.ClusterInternals;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +45,17 @@ class HandoverTest {
 
     static List<Mode> slowModes() {
         return SlowModes.ALL;
+    }
+
+    private static SimulatedCluster threeNodes() {
+        return SimulatedCluster.of(3, 1).latency(ofMillis(10));
+    }
+
+    private static List<Topic<String, String>> topicsWithKeys(SimulatedCluster cluster, int keys) {
+        List<Topic<String, String>> topics = cluster.topics(SPEC);
+        IntStream.range(0, keys).forEach(i -> topics.get(0).put("k" + i, "v").subscribe());
+        cluster.runUntilConverged();
+        return topics;
     }
 
     private static Duration leave(SimulatedCluster cluster, String name) {
@@ -186,6 +205,191 @@ class HandoverTest {
 
             assertThat(SteadyWrites.countLacking(healthy, writes.completedOn(cluster.node("n1"))))
                     .isZero();
+        }
+    }
+
+    @Test
+    void aWriteOfAShortLivedNodeIsOnTheOthersWhenItHasLeft() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            List<Topic<String, String>> topics = topicsWithKeys(cluster, 0);
+            Duration begun = cluster.time();
+            GossipNode job = cluster.add("job");
+            job.topic(SPEC).put("result", "42").subscribe();
+            CompletableFuture<?> left = job.leave(Duration.ofSeconds(10)).toFuture();
+            cluster.runUntil(left::isDone);
+            assertThat(left).isCompleted();
+            assertThat(cluster.time().minus(begun)).isLessThanOrEqualTo(Duration.ofMillis(300));
+            assertThat(topics)
+                    .allSatisfy(topic -> assertThat(topic.get("result")).isEqualTo("42"));
+        }
+    }
+
+    @Test
+    void leaveWithATimeLimitFailsIfTheOthersLackSomething() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            topicsWithKeys(cluster, 10);
+            cluster.partition("n1");
+            cluster.node("n1").topic(SPEC).put("last", "v").subscribe();
+            CompletableFuture<?> left =
+                    cluster.node("n1").leave(Duration.ofSeconds(8)).toFuture();
+            assertThat(cluster.runUntil(left::isDone)).isLessThanOrEqualTo(Duration.ofSeconds(8));
+            assertThatThrownBy(left::join).cause().isInstanceOf(NotHandedOverException.class);
+            assertThat(cluster.node("n1").isDisposed()).isTrue();
+        }
+    }
+
+    @Test
+    void leaveWithATimeLimitFailsIfAllOtherMembersHaveFailed() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            topicsWithKeys(cluster, 10);
+            cluster.partition("n1");
+            cluster.advance(Duration.ofMinutes(1));
+            cluster.node("n1").topic(SPEC).put("last", "v").subscribe();
+            CompletableFuture<?> left =
+                    cluster.node("n1").leave(Duration.ofSeconds(8)).toFuture();
+            cluster.runUntil(left::isDone);
+            assertThatThrownBy(left::join)
+                    .cause()
+                    .isInstanceOf(NotHandedOverException.class)
+                    .hasMessageContaining("have failed");
+        }
+    }
+
+    @Test
+    void writeAcceptedWhileLeavingIsHandedOver() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            List<Topic<String, String>> topics = cluster.topics(
+                    TopicSpec.of("rare", Codec.utf8(), Codec.utf8()).mode(Mode.async(Duration.ofHours(1))));
+            CompletableFuture<?> left =
+                    cluster.node("n1").leave(Duration.ofSeconds(10)).toFuture();
+            List<String> taken = new ArrayList<>();
+            for (int i = 0; !left.isDone(); i++) {
+                String key = "late" + i;
+                topics.get(0).put(key, "v".repeat(20_000)).subscribe(version -> taken.add(key), refused -> {});
+                cluster.advance(Duration.ofMillis(1));
+            }
+            assertThat(left).isCompleted();
+            assertThat(taken).isNotEmpty();
+            assertThat(topics.get(1).keys()).containsAll(taken);
+        }
+    }
+
+    /** Event topics have no final comparison of keys, so the digests alone must confirm the handover. */
+    @Test
+    void eventAcceptedWhileLeavingIsHandedOver() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            List<EventTopic<String>> topics = cluster.topics(TopicSpec.events("rare", Codec.utf8())
+                    .keep(Duration.ofHours(6))
+                    .mode(Mode.async(Duration.ofHours(1))));
+            cluster.advance(Duration.ofSeconds(1));
+            CompletableFuture<?> left =
+                    cluster.node("n1").leave(Duration.ofSeconds(10)).toFuture();
+            List<Version> taken = new ArrayList<>();
+            while (!left.isDone()) {
+                topics.get(0).publish("v".repeat(20_000)).subscribe(taken::add, refused -> {});
+                cluster.advance(Duration.ofMillis(1));
+            }
+            assertThat(left).isCompleted();
+            assertThat(taken).isNotEmpty().hasSize(topics.get(1).size());
+        }
+    }
+
+    @Test
+    void leaveWithoutATimeLimitEndsAfter15Seconds() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            topicsWithKeys(cluster, 10);
+            cluster.partition("n1");
+            cluster.node("n1").topic(SPEC).put("last", "v").subscribe();
+            CompletableFuture<?> left = cluster.node("n1").leave().toFuture();
+            assertThat(cluster.runUntil(left::isDone)).isLessThan(Duration.ofSeconds(17));
+            assertThat(left).isCompleted();
+        }
+    }
+
+    @Test
+    void aNodeWhoseLeaveIsCancelledIsClosed() {
+        try (SimulatedCluster cluster = threeNodes()) {
+            topicsWithKeys(cluster, 10);
+            cluster.partition("n1");
+            Disposable leave = cluster.node("n1").leave().subscribe();
+            cluster.advance(Duration.ofMillis(100));
+            leave.dispose();
+            cluster.advance(Duration.ofMillis(10));
+            assertThat(cluster.node("n1").isDisposed()).isTrue();
+            assertThat(ClusterInternals.isListening(cluster, "n1")).isFalse();
+        }
+    }
+
+    /** Events have no keys to compare, so digests alone decide. */
+    @Test
+    void readyAndLeaveWaitForABacklogOfEvents() {
+        EventSpec<String> spec = TopicSpec.events("e", Codec.utf8()).keep(Duration.ofMinutes(5));
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1, node -> node.deltaBytes(4_096))) {
+            two.latency(Duration.ofMillis(20));
+            EventTopic<String> sender = two.node("n1").topic(spec);
+            Flux<Version> backlog = Flux.range(0, 300).concatMap(i -> sender.publish("x".repeat(200)));
+            sender.switchTo(Mode.async(Duration.ofMinutes(1)), Scope.CLUSTER).block();
+            backlog.blockLast();
+            two.advance(Duration.ofSeconds(5));
+            Mono<Integer> received = Mono.fromSupplier(two.node("n2").topic(spec)::size);
+            CompletableFuture<Integer> whenReady =
+                    two.node("n2").topic(spec).ready().then(received).toFuture();
+            two.runUntil(whenReady::isDone);
+            assertThat(whenReady).isCompletedWithValue(300);
+            backlog.blockLast();
+            two.loss(0.1);
+            CompletableFuture<Integer> whenLeft =
+                    two.node("n1").leave(Duration.ofMinutes(2)).then(received).toFuture();
+            two.runUntil(whenLeft::isDone);
+            assertThat(whenLeft).isCompletedWithValue(600);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1_000})
+    @Tag("slow")
+    void leaveHandsOverWritesBehindAGap(int keys) {
+        WritesBehindAGap.expectTransferBy(keys, (node, topic) -> node.leave());
+    }
+
+    /**
+     * Only n2 receives the first values. n1 supersedes them, and crashes while n3 fetches its history. So the digest of
+     * n3 covers writes that it does not hold.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
+    void leaveHandsOverWritesThatADivergedMemberLacks(long seed) {
+        TopicSpec<String, byte[]> spec =
+                TopicSpec.of("t", Codec.utf8(), Codec.bytes()).mode(Mode.sync().repairEvery(ofSeconds(30)));
+        Flux<Map.Entry<String, byte[]>> entries = Flux.range(0, 2_000).map(key -> Map.entry("k" + key, new byte[100]));
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, seed).latency(ofMillis(5))) {
+            List<Topic<String, byte[]>> topics = cluster.topics(spec);
+            Topic<String, byte[]> writer = topics.get(0);
+            Topic<String, byte[]> diverged = topics.get(2);
+            cluster.advance(ofSeconds(15));
+            cluster.partition("n3");
+            writer.putAll(entries).subscribe();
+            cluster.advance(ofMillis(200));
+            cluster.cut("n1", "n2");
+            writer.putAll(Flux.range(0, 300).map(key -> Map.entry("between" + key, new byte[1_000])))
+                    .then(writer.putAll(entries))
+                    .subscribe();
+            cluster.advance(ofMillis(20));
+            cluster.bandwidth("n1", 200_000);
+            cluster.heal();
+            cluster.partition("n2");
+            cluster.runUntil(() -> diverged.size() > 0);
+            cluster.crash("n1");
+            cluster.heal();
+            assertThat(diverged.keys()).noneMatch(key -> key.startsWith("k"));
+            Flux.interval(ofMillis(20), cluster.scheduler())
+                    .concatMap(tick -> topics.get(1).put("busy", new byte[1]))
+                    .subscribe(null, closed -> {});
+
+            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+
+            assertThat(diverged.keys()).filteredOn(key -> key.startsWith("k")).hasSize(2_000);
         }
     }
 }

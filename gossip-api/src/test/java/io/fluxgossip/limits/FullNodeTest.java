@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.EventTopic;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
@@ -16,6 +17,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node that refuses entries for lack of room does not become ready without them, and causes no loss on others. */
@@ -313,6 +316,63 @@ class FullNodeTest {
             line.advance(Duration.ofSeconds(35));
 
             assertThat(last.keys()).containsOnly("middle", "far");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 12", "5, 4", "40, 1"})
+    void newNodeHasRoomForWhatMembersWithTheSameBudgetHold(int smallTopics, int valuesOfEach) {
+        try (SimulatedCluster own = SimulatedCluster.of(2, 1, node -> node.heapBudget(2 << 20))) {
+            Topic<String, String> large = own.topics(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()))
+                    .get(0);
+            writeUntilRefused(large, 1_000, Integer.MAX_VALUE);
+            writeUntilRefused(large, 1_200, Integer.MAX_VALUE);
+            IntStream.range(0, smallTopics)
+                    .forEach(i -> writeUntilRefused(
+                            own.topics(TopicSpec.of("flags" + i, Codec.utf8(), Codec.utf8()))
+                                    .get(0),
+                            1_000,
+                            valuesOfEach));
+            own.advance(ofSeconds(5));
+
+            GossipNode next = own.add("n3");
+            IntStream.range(0, smallTopics)
+                    .forEach(i -> next.topic(TopicSpec.of("flags" + i, Codec.utf8(), Codec.utf8())));
+            own.advance(ofSeconds(5));
+            Topic<String, String> copy = next.topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()));
+            CompletableFuture<Void> ready = next.ready().toFuture();
+            own.advance(ofSeconds(5));
+
+            assertThat(ready).isCompleted();
+            assertThat(copy.size())
+                    .isEqualTo(large.size())
+                    .isEqualTo(own.node("n2")
+                            .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()))
+                            .size());
+        }
+    }
+
+    private static void writeUntilRefused(Topic<String, String> topic, int bytes, int atMost) {
+        Flux.range(0, atMost)
+                .concatMap(i -> topic.put("k" + i, "x".repeat(bytes)))
+                .onErrorComplete(WriteRefusedException.class)
+                .blockLast(ofSeconds(5));
+    }
+
+    @Test
+    void nodeThatExchangesWholeDigestsIsNotReadyWithoutTheEntriesThatItHasRefused() {
+        try (SimulatedCluster own = SimulatedCluster.of(2, 1)) {
+            TopicSpec<String, String> spec = SPEC.reconciliation(Reconciliation.handshake());
+            IntStream.range(0, 5)
+                    .forEach(i -> own.topics(spec).get(0).put("k" + i, "v").block(ofSeconds(5)));
+            own.advance(ofSeconds(5));
+
+            Topic<String, String> small = own.add("n3").topic(spec.maxKeys(4));
+            own.advance(ofSeconds(10));
+            CompletableFuture<Void> ready = small.ready().toFuture();
+            own.advance(ofMinutes(2));
+
+            assertThat(ready).isNotDone();
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.fluxgossip.limits;
 
 import static java.time.Duration.ofHours;
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +10,6 @@ import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
@@ -21,18 +19,14 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.Allocations;
-import io.fluxgossip.model.Detection;
-import io.fluxgossip.model.Mode;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,9 +34,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -165,49 +156,6 @@ class OldClusterTest {
     }
 
     @Test
-    void candidateThatEndsDuringALongPartitionDoesNotBlockTheOtherSide() {
-        Disposable job = first.singleton("job").run(stop -> stop).subscribe();
-        cluster.advance(ofSeconds(10));
-        cluster.node("n2").singleton("job").run(stop -> stop).subscribe();
-        cluster.advance(ofSeconds(10));
-        cluster.partition("n1");
-        job.dispose();
-        cluster.advance(ofHours(2));
-
-        cluster.heal();
-        cluster.advance(ofHours(2));
-
-        assertThat(cluster.node("n2").runningWork()).containsEntry("job", 1);
-        assertThat(openTopics()).isEmpty();
-    }
-
-    @Test
-    void candidateThatEndsWhileAMemberIsPausedAndForgottenBlocksNoLaterOne() {
-        try (SimulatedCluster forgetful = SimulatedCluster.of(
-                3, 1, node -> node.detection(Detection.probing().withForgetAfter(ofMinutes(10))))) {
-            Disposable job =
-                    forgetful.node("n1").singleton("job").run(stop -> stop).subscribe();
-            forgetful.advance(ofSeconds(10));
-            Disposable other =
-                    forgetful.node("n2").singleton("job").run(stop -> stop).subscribe();
-            forgetful.advance(ofSeconds(10));
-            forgetful.pause("n2", ofHours(2));
-            forgetful.advance(ofMinutes(1));
-            job.dispose();
-            forgetful.advance(ofHours(2));
-
-            forgetful.advance(ofMinutes(20));
-            assertThat(forgetful.node("n1").currentMembers()).hasSize(2);
-
-            forgetful.node("n3").singleton("job").run(stop -> stop).subscribe();
-            other.dispose();
-            forgetful.advance(ofSeconds(30));
-
-            assertThat(forgetful.node("n3").runningWork()).containsEntry("job", 1);
-        }
-    }
-
-    @Test
     void crashOfAMemberWithoutTheTopicKeepsNoWorkOpen() {
         Disposable job = first.singleton("job").run(stop -> stop).subscribe();
         cluster.advance(ofSeconds(10));
@@ -217,67 +165,6 @@ class OldClusterTest {
         cluster.advance(ofHours(1));
 
         assertThat(openTopics()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"50, ISOLATED", "70, UP"})
-    void crashCountsTowardsAnIsolationForAnHour(int minutes, Health.State expected) {
-        cluster.crash("n3");
-        cluster.advance(ofMinutes(minutes));
-
-        leave("n2");
-        cluster.advance(ofHours(1));
-
-        assertThat(first.currentHealth().state()).isEqualTo(expected);
-    }
-
-    @Test
-    void oldCrashDoesNotIsolateAnInstanceThatJoinedLater() {
-        cluster.crash("n3");
-        cluster.advance(ofMinutes(70));
-        GossipNode last = cluster.add("n4");
-        cluster.advance(ofMinutes(1));
-
-        leave("n1");
-        leave("n2");
-        cluster.advance(ofMinutes(1));
-
-        assertThat(last.currentHealth().state()).isEqualTo(Health.State.UP);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void replacedOwnedSiblingStaysAwayWhenItsReplacerLeaves(boolean isAsync) {
-        List<SiblingsTopic<String, String>> notes =
-                cluster.topics(NOTES.mode(isAsync ? Mode.async(ofSeconds(2)) : Mode.sync()));
-        notes.get(0).put("key", "old").block();
-        cluster.runUntilConverged();
-        notes.get(1).put("key", "new").block();
-        cluster.runUntilConverged();
-        List<Optional<List<String>>> seen = new ArrayList<>();
-        notes.forEach(topic -> topic.value("key").subscribe(seen::add));
-
-        leave("n2");
-        cluster.advance(ofMinutes(2));
-
-        assertThat(seen).containsOnly(Optional.of(List.of("new")), Optional.empty());
-    }
-
-    @Test
-    void ownedSiblingIsShownEverywhereIfItsOwnerNeverSawTheReplacement() {
-        List<SiblingsTopic<String, String>> notes = cluster.topics(NOTES);
-        notes.get(0).put("key", "old").block();
-        cluster.runUntilConverged();
-        cluster.partition("n1");
-        notes.get(1).put("key", "new").block();
-        cluster.advance(ofMillis(100));
-        leave("n2");
-        cluster.advance(ofSeconds(5));
-
-        cluster.heal();
-        cluster.advance(ofMinutes(2));
-
-        assertThat(notes.get(2).get("key")).isEqualTo(notes.get(0).get("key")).containsExactly("old");
     }
 
     @Test

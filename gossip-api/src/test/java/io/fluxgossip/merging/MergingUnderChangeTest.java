@@ -15,11 +15,13 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -297,6 +299,49 @@ class MergingUnderChangeTest {
             assertThat(refusals).isEmpty();
             assertThat(groups)
                     .allSatisfy(group -> assertThat(group.elements("online")).hasSize(56));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void replacedOwnedSiblingStaysAwayWhenItsReplacerLeaves(boolean isAsync) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<SiblingsTopic<String, String>> notes =
+                    cluster.topics(NOTES.owned().mode(isAsync ? Mode.async(ofSeconds(2)) : Mode.sync()));
+            notes.get(0).put("key", "old").block();
+            cluster.runUntilConverged();
+            notes.get(1).put("key", "new").block();
+            cluster.runUntilConverged();
+            List<Optional<List<String>>> seen = new ArrayList<>();
+            notes.forEach(topic -> topic.value("key").subscribe(seen::add));
+
+            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+            cluster.advance(ofMinutes(2));
+
+            assertThat(seen).containsOnly(Optional.of(List.of("new")), Optional.empty());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void ownedSiblingIsShownEverywhereIfItsOwnerNeverSawTheReplacement() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            List<SiblingsTopic<String, String>> notes = cluster.topics(NOTES.owned());
+            notes.get(0).put("key", "old").block();
+            cluster.runUntilConverged();
+            cluster.partition("n1");
+            notes.get(1).put("key", "new").block();
+            cluster.advance(ofMillis(100));
+            cluster.runUntil(cluster.node("n2").leave().toFuture()::isDone);
+            cluster.advance(ofSeconds(5));
+
+            cluster.heal();
+            cluster.advance(ofMinutes(2));
+
+            assertThat(notes.get(2).get("key"))
+                    .isEqualTo(notes.get(0).get("key"))
+                    .containsExactly("old");
         }
     }
 }

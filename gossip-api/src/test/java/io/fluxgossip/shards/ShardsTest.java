@@ -1,6 +1,8 @@
 package io.fluxgossip.shards;
 
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +16,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.fixtures.TestNodes;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -567,5 +570,54 @@ class ShardsTest {
         assertThat(cluster.node("n1").fingerprints().block())
                 .extractingByKey("shards/job")
                 .isEqualTo(entries);
+    }
+
+    @Test
+    @Tag("slow")
+    void candidateThatEndsDuringALongPartitionDoesNotBlockTheOtherSide() {
+        try (SimulatedCluster three = SimulatedCluster.of(3, 1)) {
+            Disposable job = three.node("n1").singleton("job").run(stop -> stop).subscribe();
+            three.advance(ofSeconds(10));
+            three.node("n2").singleton("job").run(stop -> stop).subscribe();
+            three.advance(ofSeconds(10));
+            three.partition("n1");
+            job.dispose();
+            three.advance(ofHours(2));
+
+            three.heal();
+            three.advance(ofHours(2));
+
+            assertThat(three.node("n2").runningWork()).containsEntry("job", 1);
+            assertThat(Objects.requireNonNull(three.node("n1").fingerprints().block())
+                            .keySet())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void candidateThatEndsWhileAMemberIsPausedAndForgottenBlocksNoLaterOne() {
+        try (SimulatedCluster forgetful = SimulatedCluster.of(
+                3, 1, node -> node.detection(Detection.probing().withForgetAfter(ofMinutes(10))))) {
+            Disposable job =
+                    forgetful.node("n1").singleton("job").run(stop -> stop).subscribe();
+            forgetful.advance(ofSeconds(10));
+            Disposable other =
+                    forgetful.node("n2").singleton("job").run(stop -> stop).subscribe();
+            forgetful.advance(ofSeconds(10));
+            forgetful.pause("n2", ofHours(2));
+            forgetful.advance(ofMinutes(1));
+            job.dispose();
+            forgetful.advance(ofHours(2));
+
+            forgetful.advance(ofMinutes(20));
+            assertThat(forgetful.node("n1").currentMembers()).hasSize(2);
+
+            forgetful.node("n3").singleton("job").run(stop -> stop).subscribe();
+            other.dispose();
+            forgetful.advance(ofSeconds(30));
+
+            assertThat(forgetful.node("n3").runningWork()).containsEntry("job", 1);
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,5 +93,18 @@ class WatchTest {
         watch(Watch.prefix("eu/").updatesOnly());
         put("eu/tea", "5");
         assertThat(received).endsWith("eu/tea=3", "eu/tea=5");
+    }
+
+    @Test
+    void updatesOnlySubscriberReceivesWritesMadeRightAfterSubscribing() {
+        IntStream.range(0, 10).forEach(i -> topic.put("k" + i, "v").subscribe());
+        cluster.runUntilConverged();
+        topic.changes(Watch.<String>matching(key -> true).updatesOnly())
+                .ofType(Change.Put.class)
+                .subscribe(change -> received.add(String.valueOf(change.key())));
+        topic.put("k0", "w").subscribe();
+        topic.put("new", "v").subscribe();
+        cluster.advance(Duration.ofMillis(10));
+        assertThat(received).containsExactlyInAnyOrder("k0", "new");
     }
 }

@@ -9,8 +9,10 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Held;
 import io.fluxgossip.Put;
+import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.Version;
@@ -284,5 +286,37 @@ class DurableTopicTest {
         crash("n1");
         storage.latency("n1", Duration.ZERO, cluster.scheduler());
         assertThat(restart("n1", SPEC).keys()).containsExactly("new");
+    }
+
+    @Test
+    void aDurableTopicCanBeLeftOpenedAgainAndDropped() {
+        TopicSpec<String, String> durable =
+                TopicSpec.of("durable", Codec.utf8(), Codec.utf8()).durable();
+        GossipNode alone = cluster.add("alone", node -> node.seeds(Seeds.none()).detection(Detection.probing()));
+        alone.topic(durable).put("k", "v").subscribe();
+        cluster.runUntil(alone.topic(durable).leave().toFuture()::isDone);
+        assertThat(alone.storedTopics()).containsExactly("durable");
+        assertThat(alone.topic(durable).get("k")).isEqualTo("v");
+        CompletableFuture<?> refused = alone.dropTopic("durable").toFuture();
+        cluster.runUntil(refused::isDone);
+        assertThatThrownBy(refused::join)
+                .cause()
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("is open");
+        cluster.runUntil(alone.topic(durable).leave().toFuture()::isDone);
+        cluster.runUntil(alone.dropTopic("durable").toFuture()::isDone);
+        assertThat(alone.storedTopics()).isEmpty();
+        assertThat(alone.topic(durable).get("k")).isNull();
+    }
+
+    @Test
+    void durableTopicReopenedAfterALongTimeIsReadFromDisk() {
+        TopicSpec<String, String> durable =
+                TopicSpec.of("durable", Codec.utf8(), Codec.utf8()).durable();
+        GossipNode alone = cluster.add("alone", node -> node.seeds(Seeds.none()));
+        alone.topic(durable).put("k", "v").subscribe();
+        cluster.runUntil(alone.topic(durable).leave().toFuture()::isDone);
+        cluster.advance(Duration.ofMinutes(20));
+        assertThat(alone.topic(durable).get("k")).isEqualTo("v");
     }
 }

@@ -93,4 +93,20 @@ class ConditionalWritesTest {
             assertThat(conflicts).singleElement().matches(conflict -> conflict.value() == 3);
         }
     }
+
+    @Test
+    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
+    void anUpdateKeepsTheRemainingLifetime() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1)) {
+            Topic<String, String> topic = cluster.topics(TestNodes.SPEC).get(0);
+            cluster.runUntilConverged();
+            topic.put("lease", "v", Put.expiring(Duration.ofSeconds(10))).subscribe();
+            cluster.advance(Duration.ofSeconds(6));
+            topic.update("lease", value -> value + "+").subscribe();
+            cluster.advance(Duration.ofSeconds(3));
+            assertThat(topic.get("lease")).isEqualTo("v+");
+            cluster.advance(Duration.ofSeconds(2));
+            assertThat(topic.get("lease")).isNull();
+        }
+    }
 }

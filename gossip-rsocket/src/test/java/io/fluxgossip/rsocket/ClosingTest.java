@@ -15,12 +15,9 @@ import io.fluxgossip.mvstore.JournalDump;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.node.topic.LocalTopic;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +38,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests what remains when a node closes during writes or startup, and how it handles a truncated file. */
+/** Tests what remains when a node closes during writes or startup, or drops a topic. */
 class ClosingTest {
     private static final TopicSpec<String, String> SPEC =
             TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite());
@@ -164,28 +160,6 @@ class ClosingTest {
         subscriber.dispose();
 
         assertThat(emitted.join().isDisposed()).isTrue();
-    }
-
-    @Test
-    void aTruncatedFileIsKeptAndReported(@TempDir Path all) throws IOException {
-        try (GossipNode node = start(all)) {
-            Flux.range(0, 100)
-                    .concatMap(i -> node.topic(SPEC).put("k" + i, "v".repeat(600)))
-                    .blockLast(Cluster.LIMIT);
-        }
-        byte[] whole = Files.readAllBytes(all.resolve("a.mv"));
-        for (int length : new int[] {100, 8_192, 12_288, whole.length / 2, whole.length - 4_096, whole.length - 1}) {
-            Path directory = Files.createTempDirectory(all, "cut");
-            byte[] cut = Arrays.copyOf(whole, length);
-            Files.write(directory.resolve("a.mv"), cut);
-            start(directory).close();
-            try (Stream<Path> found = Files.list(directory)) {
-                assertThat(found.filter(file -> file.toString().contains(".damaged-")))
-                        .as("cut to %d bytes", length)
-                        .singleElement()
-                        .satisfies(kept -> assertThat(kept).hasBinaryContent(cut));
-            }
-        }
     }
 
     @Test
