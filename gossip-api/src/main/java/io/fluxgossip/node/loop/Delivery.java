@@ -402,7 +402,7 @@ public final class Delivery implements Scheduler {
         private final @Nullable Executor threads;
 
         private final BooleanSupplier work;
-        private final Runnable runner = () -> runApplicationCode(this::run);
+        private final Runnable runner = this::runGuarded;
 
         /**
          * Number of requests that no finished run has served, up to a few. The thread that raises it from 0 starts the
@@ -437,6 +437,10 @@ public final class Delivery implements Scheduler {
             } else {
                 execute(subscriberThreads, runner);
             }
+        }
+
+        private void runGuarded() {
+            runApplicationCode(this::run);
         }
 
         private void run() {
