@@ -182,6 +182,9 @@ class MergingTopicsTest {
         cluster.advance(Duration.ofSeconds(5));
         cluster.crash("n3");
         cluster.runUntil(() -> !sets.get(0).contains("news", "ann"));
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(sets.subList(0, 2)).noneMatch(set -> set.contains("news", "ann"));
     }
 
     @Test

@@ -177,7 +177,7 @@ class ReadingPagesTest extends PageExamples {
     }
 
     @Test
-    void convergedStatesAreSampled() {
+    void sampledConvergedStatesEmit() {
         Topic<String, String> routes = texts("routes").get(0);
         Disposable clock = cluster.runByItself();
         // docs begin
