@@ -2,6 +2,7 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -23,7 +24,7 @@ class CommandsAgainstBaselineTest {
     void getDoesNotDenyTheValueOfACounter() throws IOException {
         String jar = Baseline.all().get(0).file("gossip.jar").toString();
         Process member = new ProcessBuilder(
-                        Program.JAVA.toString(),
+                        ChildJvm.JAVA.toString(),
                         "-jar",
                         jar,
                         "node",

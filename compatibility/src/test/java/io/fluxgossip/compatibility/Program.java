@@ -1,5 +1,6 @@
 package io.fluxgossip.compatibility;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,8 +14,6 @@ import java.util.stream.Stream;
 
 /** Runs programs of this build and of a baseline. */
 final class Program {
-
-    static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     /** The programs end before the optimizing compiler pays off. */
     private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
@@ -34,7 +33,7 @@ final class Program {
     static Result java(String input, String... arguments) {
         return run(
                 input,
-                Stream.concat(Stream.of(JAVA.toString(), QUICK_COMPILER), Stream.of(arguments))
+                Stream.concat(Stream.of(ChildJvm.JAVA.toString(), QUICK_COMPILER), Stream.of(arguments))
                         .toList());
     }
 

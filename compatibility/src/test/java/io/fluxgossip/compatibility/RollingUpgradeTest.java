@@ -2,11 +2,12 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.FreePorts;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,20 +68,14 @@ class RollingUpgradeTest {
         nodes.forEach(node -> node.process.destroyForcibly());
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
     /** Starts a process, and does not wait for its node. */
     private Node launch(Path jar) throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         String seeds = nodes.isEmpty()
                 ? "127.0.0.1:" + port
                 : nodes.stream().map(node -> "127.0.0.1:" + node.port).collect(Collectors.joining(","));
         Process process = new ProcessBuilder(
-                        Program.JAVA.toString(),
+                        ChildJvm.JAVA.toString(),
                         "-Xmx200m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

@@ -11,6 +11,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
@@ -36,7 +37,7 @@ class IdleClusterTest {
     @ValueSource(booleans = {false, true})
     @Tag("long")
     void aLostPushIsRepairedAmongThreeOfTwelveNodes(boolean writerCrashes) {
-        for (int seed = 0; seed < 20; seed++) {
+        for (long seed : TestSeeds.from(0, 20)) {
             try (SimulatedCluster cluster = SimulatedCluster.of(12, seed)) {
                 for (GossipNode node : cluster.nodes()) {
                     node.topic(List.of("n2", "n5", "n8").contains(node.id().name()) ? SPEC : OTHER)

@@ -20,6 +20,7 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Allocations;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
@@ -63,7 +64,7 @@ class LongRunningClusterTest {
             TopicSpec.of("best", Codec.utf8(), Codec.json(Integer.class)).merging(Merges.max());
     private static final EventSpec<String> EVENTS = TopicSpec.events("events", Codec.utf8());
 
-    private final SplittableRandom random = new SplittableRandom(Long.getLong("gossip.seed", 1));
+    private final SplittableRandom random = new SplittableRandom(TestSeeds.one());
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,
             random.nextLong(),

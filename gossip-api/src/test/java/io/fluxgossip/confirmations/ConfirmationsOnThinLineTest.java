@@ -10,6 +10,7 @@ import io.fluxgossip.Agreement;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
@@ -172,7 +173,7 @@ class ConfirmationsOnThinLineTest {
     @ParameterizedTest
     @CsvSource({"8000, 2000, 100", "16000, 600, 1", "16000, 1000, 1"})
     void convergedFollowsTheDataOverAThinLineWithinSeconds(int bytesPerSecond, int keys, int valueBytes) {
-        for (int seed = 1; seed <= 3; seed++) {
+        for (long seed : TestSeeds.from(1, 3)) {
             try (SimulatedCluster cluster = SimulatedCluster.of(8, seed)) {
                 List<Topic<String, byte[]>> topics = cluster.topics(TopicSpec.of("t", Codec.utf8(), Codec.bytes()));
                 cluster.advance(ofSeconds(5));

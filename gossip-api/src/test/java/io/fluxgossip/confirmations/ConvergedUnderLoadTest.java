@@ -8,6 +8,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -80,7 +81,7 @@ class ConvergedUnderLoadTest {
 
     private static Load measure(int nodes, int rate, Mode mode, double loss) {
         try (SimulatedCluster cluster =
-                SimulatedCluster.of(nodes, Long.getLong("gossip.seed", 1)).latency(ofMillis(1), ofMillis(5))) {
+                SimulatedCluster.of(nodes, TestSeeds.one()).latency(ofMillis(1), ofMillis(5))) {
             Load load = new Load(cluster, SPEC.mode(mode));
             cluster.loss(loss);
             load.write(rate, nodes * rate > 10_000 ? 20 : 60);

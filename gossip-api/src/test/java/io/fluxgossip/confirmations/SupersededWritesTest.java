@@ -11,6 +11,7 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -38,7 +39,7 @@ class SupersededWritesTest {
     private static final Duration LIMIT = ofSeconds(30);
 
     private static void eachSeed(Consumer<SimulatedCluster> scenario) {
-        for (int seed = 1; seed <= 10; seed++) {
+        for (long seed : TestSeeds.from(1, 10)) {
             try (SimulatedCluster cluster = SimulatedCluster.of(3, seed, node -> node.deltaBytes(4_096))) {
                 cluster.latency(ofMillis(2), ofMillis(8));
                 cluster.topics(SPEC).get(0).put("flag", "old").block();

@@ -1,4 +1,5 @@
 package io.fluxgossip.diagnostics;
+import io.fluxgossip.fixtures.ForwardingJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node warns of its volume after an absence of more than {@code tombstoneTtl}, and not because a topic is quiet. */
@@ -37,33 +37,17 @@ class OldVolumeTest {
     /** Whether empty records are left out, as by the releases that have no heartbeats. */
     private boolean isEarlierRelease;
 
-    private final class Filtered implements Storage.Journal {
-        private final Storage.Journal real;
+    private final class Filtered extends ForwardingJournal {
 
         Filtered(Storage.Journal real) {
-            this.real = real;
-        }
-
-        @Override
-        public Flux<Storage.Entry> records() {
-            return real.records();
+            super(real);
         }
 
         @Override
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
             boolean isEmpty =
                     next.state().delta().isEmpty() && next.state().beyondGaps().isEmpty();
-            return isEarlierRelease && isEmpty ? Mono.just(0) : real.append(next, forced);
-        }
-
-        @Override
-        public Mono<Void> forget(String topic, long olderThan) {
-            return real.forget(topic, olderThan);
-        }
-
-        @Override
-        public Mono<Void> close() {
-            return real.close();
+            return isEarlierRelease && isEmpty ? Mono.just(0) : super.append(next, forced);
         }
     }
 

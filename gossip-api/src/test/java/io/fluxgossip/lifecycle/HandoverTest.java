@@ -14,6 +14,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.fixtures.WritesBehindAGap;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NotHandedOverException;
@@ -66,7 +67,7 @@ class HandoverTest {
     @MethodSource("slowModes")
     void leaveUnderSteadyWritesLosesNoneWithinASecond(Mode mode) {
         TopicSpec<String, byte[]> spec = SteadyWrites.SPEC.mode(mode);
-        for (int seed = 1; seed <= 12; seed++) {
+        for (long seed : TestSeeds.from(1, 12)) {
             try (SimulatedCluster cluster = SimulatedCluster.of(2, seed).latency(ofMillis(1), ofMillis(2))) {
                 Topic<String, byte[]> staying = cluster.topics(spec).get(1);
                 SteadyWrites writes = new SteadyWrites(cluster, spec);

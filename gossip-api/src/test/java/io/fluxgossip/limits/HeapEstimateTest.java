@@ -1,4 +1,5 @@
 package io.fluxgossip.limits;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +20,6 @@ import io.fluxgossip.node.topic.LocalTopic;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -54,16 +54,10 @@ class HeapEstimateTest {
     @ParameterizedTest
     @ValueSource(strings = {"Serial", "G1", "Z"})
     void estimateIsWithinAFifthOfTheRealHeap(String collector) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java,
-                        "-Xmx256m",
-                        "-XX:+Use" + collector + "GC",
-                        "-XX:MarkSweepDeadRatio=0",
-                        "-XX:-UseTLAB",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        getClass().getName())
+
+        Process process = ChildJvm.of(
+                        getClass(),
+                        List.of("-Xmx256m", "-XX:+Use" + collector + "GC", "-XX:MarkSweepDeadRatio=0", "-XX:-UseTLAB"))
                 .redirectErrorStream(true)
                 .start();
         List<String> lines = process.inputReader()

@@ -2,7 +2,6 @@ package io.fluxgossip.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.fluxgossip.Change;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
@@ -23,7 +22,6 @@ import io.fluxgossip.node.stream.PartialLogs;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.table.TrieSnapshot;
 import io.fluxgossip.testing.SimulatedCluster;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.AbstractSet;
 import java.util.Iterator;
@@ -47,7 +45,6 @@ import reactor.core.publisher.Mono;
 class StreamCostsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final GossipNode node =
             NodeSpec.of("test", "n").start(new NoNetwork()).blockOptional(LIMIT).orElseThrow();
@@ -61,9 +58,7 @@ class StreamCostsTest {
     /** Returns the bytes allocated per put, after a warm-up that loads all classes. */
     private long bytesPerPut() {
         puts(2_000);
-        long before = THREADS.getCurrentThreadAllocatedBytes();
-        puts(2_000);
-        return (THREADS.getCurrentThreadAllocatedBytes() - before) / 2_000;
+        return Allocations.of(() -> puts(2_000)) / 2_000;
     }
 
     private void puts(int count) {

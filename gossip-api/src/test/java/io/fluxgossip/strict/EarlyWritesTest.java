@@ -1,4 +1,5 @@
 package io.fluxgossip.strict;
+import io.fluxgossip.fixtures.Await;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -36,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -366,7 +366,7 @@ class EarlyWritesTest {
             CompletableFuture<Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
-            await(() -> topic.containsKey("k"));
+            Await.until("the key is written", () -> topic.containsKey("k"));
             time.advanceTimeBy(ofSeconds(5));
 
             assertThat(later).succeedsWithin(LIMIT);
@@ -520,13 +520,13 @@ class EarlyWritesTest {
             CompletableFuture<Void> sent =
                     events.publishAll(Flux.range(0, 5_000)).toFuture();
 
-            await(() -> {
+            Await.until("the events are published", () -> {
                 time.advanceTimeBy(ofSeconds(1));
                 return sent.isDone();
             });
 
             assertThat(sent).isCompleted();
-            await(() -> received.size() == 5_000);
+            Await.until("all events have arrived", () -> received.size() == 5_000);
             assertThat(received).isSorted().doesNotHaveDuplicates();
         }
 
@@ -681,19 +681,12 @@ class EarlyWritesTest {
             Thread writer = new Thread(() -> IntStream.range(0, 80_000)
                     .forEach(i -> topic.put("k" + i, "v").subscribe()));
             writer.start();
-            await(() -> writer.getState() == Thread.State.WAITING);
+            Await.until("the writer waits", () -> writer.getState() == Thread.State.WAITING);
             assertThat(topic.size()).isZero();
 
             time.advanceTimeBy(ofSeconds(10));
 
-            await(() -> topic.size() == 80_000);
-        }
-
-        private static void await(BooleanSupplier condition) {
-            Flux.interval(ofMillis(5))
-                    .onBackpressureDrop()
-                    .any(tick -> condition.getAsBoolean())
-                    .block(LIMIT);
+            Await.until("all values are written", () -> topic.size() == 80_000);
         }
     }
 }

@@ -1,4 +1,5 @@
 package io.fluxgossip.topics;
+import io.fluxgossip.fixtures.ForwardingJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,26 +54,20 @@ class StorageFaultsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1, 1, node -> node.storage((name, id) -> disk.open(name, id).map(Changed::new)));
 
-    private final class Changed implements Storage.Journal {
-        private final Storage.Journal real;
+    private final class Changed extends ForwardingJournal {
 
         Changed(Storage.Journal real) {
-            this.real = real;
-        }
-
-        @Override
-        public Flux<Storage.Entry> records() {
-            return real.records();
+            super(real);
         }
 
         @Override
         public Flux<Storage.Entry> records(String topic) {
-            return readings.apply(real.records(topic));
+            return readings.apply(super.records(topic));
         }
 
         @Override
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
-            return real.append(next, forced).doOnNext(bytes -> {
+            return super.append(next, forced).doOnNext(bytes -> {
                 bytesByGeneration.merge(next.generation(), bytes, Integer::sum);
                 int total = bytesByGeneration.values().stream().reduce(0, Integer::sum);
                 largestJournalBytes = Math.max(largestJournalBytes, total);
@@ -82,13 +77,8 @@ class StorageFaultsTest {
         @Override
         public Mono<Void> forget(String topic, long olderThan) {
             return deletions
-                    .apply(real.forget(topic, olderThan))
+                    .apply(super.forget(topic, olderThan))
                     .doOnSuccess(done -> bytesByGeneration.headMap(olderThan).clear());
-        }
-
-        @Override
-        public Mono<Void> close() {
-            return real.close();
         }
     }
 

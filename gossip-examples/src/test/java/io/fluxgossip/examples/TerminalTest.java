@@ -1,4 +1,5 @@
 package io.fluxgossip.examples;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -63,15 +64,8 @@ class TerminalTest {
     void programWithWrongArgumentsPrintsOneUsageLine(Class<?> program, @TempDir Path directory)
             throws IOException, InterruptedException {
         Path errors = directory.resolve("errors");
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        "seven")
+        ProcessBuilder builder = ChildJvm.of(program, List.of("-XX:TieredStopAtLevel=1"), "seven")
                 .redirectError(errors.toFile());
-        builder.environment().remove("JAVA_TOOL_OPTIONS"); // the JVM would announce them on stderr
         Process process = builder.start();
         assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isEqualTo(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.storage.Storage;
@@ -43,7 +44,7 @@ class CrashTest implements RecordingFiles.Listener {
     private static final int ONE_IN = Boolean.getBoolean("gossip.thorough") ? 1 : 40;
     private static final int BLOCK = 4_096;
 
-    private final SplittableRandom random = new SplittableRandom(Long.getLong("gossip.seed", 1));
+    private final SplittableRandom random = new SplittableRandom(TestSeeds.one());
     private final List<RecordingFiles.Write> unforced = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
 

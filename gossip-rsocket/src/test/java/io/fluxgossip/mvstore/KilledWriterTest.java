@@ -1,8 +1,9 @@
 package io.fluxgossip.mvstore;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.rsocket.FreePorts;
+import io.fluxgossip.fixtures.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,22 +84,16 @@ class KilledWriterTest {
         }
 
         void start() throws IOException {
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx128m",
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    KilledWriter.class.getName(),
+            ProcessBuilder jvm = ChildJvm.of(
+                    KilledWriter.class,
+                    List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
                     directory.toString(),
                     String.valueOf(lastNumber + MAX_UNREPORTED),
                     name,
                     address,
-                    String.valueOf(fsync.toMillis())));
-            writers.forEach(other -> command.add(other.address));
-            Process process = new ProcessBuilder(command)
-                    .redirectError(errorOutput().toFile())
-                    .start();
+                    String.valueOf(fsync.toMillis()));
+            writers.forEach(other -> jvm.command().add(other.address));
+            Process process = jvm.redirectError(errorOutput().toFile()).start();
             running = new Running(process, process.inputReader());
         }
 

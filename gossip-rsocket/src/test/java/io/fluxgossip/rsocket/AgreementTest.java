@@ -7,6 +7,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -40,15 +41,15 @@ class AgreementTest {
             Map<Topic<String, String>, Map<String, String>> converged = new ConcurrentHashMap<>();
             topics.forEach(topic -> topic.agreement().subscribe(agreement -> agreements.put(topic, agreement)));
             topics.forEach(topic -> topic.converged().subscribe(snapshot -> converged.put(topic, snapshot.entries())));
-            Cluster.await("all agree on nothing", () -> allAgree(agreements) && converged.size() == NODES);
+            Await.until("all agree on nothing", () -> allAgree(agreements) && converged.size() == NODES);
 
             topics.get(7).put("k", "v").block(Cluster.LIMIT);
-            Cluster.await("it is everywhere", () -> topics.stream().allMatch(topic -> "v".equals(topic.get("k"))));
-            Cluster.await(
+            Await.until("it is everywhere", () -> topics.stream().allMatch(topic -> "v".equals(topic.get("k"))));
+            Await.until(
                     "all know",
                     INTERVAL.multipliedBy(2),
                     () -> topics.stream().allMatch(topic -> Map.of("k", "v").equals(converged.get(topic))));
-            Cluster.await("all are told how many", () -> allAgree(agreements));
+            Await.until("all are told how many", () -> allAgree(agreements));
             assertThat(agreements.get(topics.get(0))).isEqualTo(new Agreement(NODES, NODES, Duration.ZERO));
         }
     }

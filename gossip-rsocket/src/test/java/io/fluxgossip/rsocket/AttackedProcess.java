@@ -1,4 +1,5 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import io.fluxgossip.model.Address;
 import java.io.BufferedReader;
@@ -20,13 +21,11 @@ final class AttackedProcess implements AutoCloseable {
     /** @param secret a folder with {@code tls.crt}, {@code tls.key} and {@code ca.crt} */
     AttackedProcess(Path secret) throws IOException {
         log = Files.createTempFile("victim", ".log");
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-D" + AttackedNode.WITHOUT + "=" + System.getProperty(AttackedNode.WITHOUT, ""),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        AttackedNode.class.getName(),
+        process = ChildJvm.of(
+                        AttackedNode.class,
+                        List.of(
+                                "-Xmx128m",
+                                "-D" + AttackedNode.WITHOUT + "=" + System.getProperty(AttackedNode.WITHOUT, "")),
                         secret.resolve("tls.crt").toString(),
                         secret.resolve("tls.key").toString(),
                         secret.resolve("ca.crt").toString())

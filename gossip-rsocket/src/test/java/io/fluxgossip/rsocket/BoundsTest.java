@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.bounds.Bound;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,7 +136,7 @@ class BoundsTest {
                 RawPeer third = new RawPeer(node.address())) {
             log.await("connection from", "more than 8 connections without a hello (Bound.NEWCOMERS)");
             GossipNode member = cluster.start("b");
-            Cluster.await("it joins", () -> member.currentMembers().size() == 1);
+            Await.until("it joins", () -> member.currentMembers().size() == 1);
             assertThat(List.of(first, second, third)).doesNotContainNull();
         }
     }
@@ -162,7 +164,7 @@ class BoundsTest {
     @Test
     @Tag("long")
     void randomFramesCauseNoLibraryWarningOrStackTrace() throws IOException {
-        SplittableRandom random = new SplittableRandom(Long.getLong("gossip.seed", 1));
+        SplittableRandom random = new SplittableRandom(TestSeeds.one());
         try (LogLines all = LogLines.ofAll()) {
             for (int i = 0; i < 2_000; i++) {
                 try (RawPeer peer = new RawPeer(node.address())) {

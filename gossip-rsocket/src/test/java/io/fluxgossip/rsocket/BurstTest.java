@@ -1,4 +1,5 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.netty.util.internal.PlatformDependent;
@@ -48,21 +50,21 @@ class BurstTest {
                         .topic(SPEC);
                 Cluster.awaitMet(a, "b", "c");
                 here.put("before", "1").block(Cluster.LIMIT);
-                Cluster.await("linked", () -> stalled.get("before") != null && there.get("before") != null);
+                Await.until("linked", () -> stalled.get("before") != null && there.get("before") != null);
 
                 proxy.stall();
                 long before = usedBytes();
                 for (int i = 0; i < PUTS; i++) {
                     here.put("k" + i % KEYS, "v" + i + "-".repeat(50)).block(Cluster.LIMIT);
                 }
-                Cluster.await("the other peer is equal at once", () -> isEqual(here, there));
+                Await.until("the other peer is equal at once", () -> isEqual(here, there));
                 long growth = usedBytes() - before;
                 System.err.println("burst: " + PUTS + " puts with a stalled peer, growth " + (growth >> 10) + " KiB");
                 assertThat(growth).isLessThan(LIMIT_BYTES);
                 assertThat(isEqual(here, stalled)).isFalse();
 
                 proxy.resume();
-                Cluster.await("the stalled peer ends equal", () -> isEqual(here, stalled));
+                Await.until("the stalled peer ends equal", () -> isEqual(here, stalled));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.TopicClosedException;
@@ -72,7 +73,7 @@ class ClosingTest {
                                 .onErrorComplete(TopicClosedException.class))
                         .then()
                         .toFuture();
-                Cluster.await("some writes", () -> completed.size() > 50);
+                Await.until("some writes", () -> completed.size() > 50);
                 if (closesNode) {
                     node.dispose();
                 } else {
@@ -95,7 +96,7 @@ class ClosingTest {
         try (GossipNode node = start(directory)) {
             WeakReference<?> content = new WeakReference<>(((LocalTopic<?, ?>) node.topic(SPEC)).replica());
             node.topic(SPEC).leave().then(node.dropTopic("t")).block(Cluster.LIMIT);
-            Cluster.await("the content is collected", ofSeconds(20), () -> {
+            Await.until("the content is collected", ofSeconds(20), () -> {
                 System.gc();
                 return content.get() == null;
             });
@@ -116,7 +117,7 @@ class ClosingTest {
                 assertThat(late).hasMessageContaining("Timeout");
             }
         }
-        Cluster.await(
+        Await.until(
                 "all nodes have closed and removed their meters",
                 () -> meters.getMeters().isEmpty());
     }

@@ -1,19 +1,14 @@
 package io.fluxgossip.rsocket;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Real nodes on loopback that are closed together. Each node has the earlier ones as seeds. */
 public final class Cluster implements AutoCloseable {
@@ -47,27 +42,6 @@ public final class Cluster implements AutoCloseable {
                 .take(names.length)
                 .then()
                 .block(LIMIT);
-    }
-
-    /** Waits for a condition, never for a time. */
-    public static void await(String what, BooleanSupplier condition) {
-        await(what, LIMIT, condition);
-    }
-
-    public static void await(String what, Duration limit, BooleanSupplier condition) {
-        await(() -> what, limit, condition);
-    }
-
-    /** Waits for a condition. The description is evaluated only if the wait times out. */
-    public static void await(Supplier<String> what, Duration limit, BooleanSupplier condition) {
-        Boolean met = Flux.interval(Duration.ofMillis(2))
-                .onBackpressureDrop()
-                .map(tick -> condition.getAsBoolean())
-                .filter(holds -> holds)
-                .next()
-                .timeout(limit, Mono.just(false))
-                .block();
-        assertThat(met).as(what).isTrue();
     }
 
     @Override

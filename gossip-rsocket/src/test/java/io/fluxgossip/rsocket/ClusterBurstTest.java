@@ -1,18 +1,16 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.LogLines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.Version;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -29,10 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -72,7 +68,7 @@ class ClusterBurstTest {
     private long lastOpenedNanos;
     private final LongAdder written = new LongAdder();
     private final Queue<MemberEvent> departures = new ConcurrentLinkedQueue<>();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final LogLines log = LogLines.ofAll();
 
     /** Tracking each of about ten million buffers takes three times as long as the burst, so one in 128 is sampled. */
     @BeforeAll
@@ -85,19 +81,9 @@ class ClusterBurstTest {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
 
-    @BeforeEach
-    void readLog() {
-        log.start();
-        rootLogger().addAppender(log);
-    }
-
     @AfterEach
     void detachLog() {
-        rootLogger().detachAppender(log);
-    }
-
-    private static Logger rootLogger() {
-        return (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        log.close();
     }
 
     @Test
@@ -110,7 +96,7 @@ class ClusterBurstTest {
                     nodes.stream().map(node -> node.topic(SPEC)).toList();
             nodes.forEach(
                     node -> node.members().filter(ClusterBurstTest::isDeparture).subscribe(departures::add));
-            Cluster.await("each has met all others, and no connection comes or goes", this::isFormed);
+            Await.until("each has met all others, and no connection comes or goes", this::isFormed);
             long refused = total(GossipMeter.REFUSED);
             long lost = total(GossipMeter.CONNECTIONS_LOST);
             long notReceived = pushesNotReceived();
@@ -121,12 +107,11 @@ class ClusterBurstTest {
             CompletableFuture<Void> burst = burst(topics.get(0)).toFuture();
             for (int sample = 1; sample <= MEMORY_SAMPLES; sample++) {
                 int puts = PUTS / MEMORY_SAMPLES * sample;
-                Cluster.await(puts + " puts", () -> written.sum() >= puts || burst.isDone());
+                Await.until(puts + " puts", () -> written.sum() >= puts || burst.isDone());
                 maxUsed = Math.max(maxUsed, BurstTest.usedBytes());
             }
             assertThat(burst).succeedsWithin(Cluster.LIMIT);
-            Cluster.await(
-                    "all hold the last values", () -> topics.stream().allMatch(ClusterBurstTest::holdsLastValues));
+            Await.until("all hold the last values", () -> topics.stream().allMatch(ClusterBurstTest::holdsLastValues));
             long tookNanos = System.nanoTime() - begunNanos;
             maxUsed = Math.max(maxUsed, BurstTest.usedBytes());
 
@@ -141,15 +126,13 @@ class ClusterBurstTest {
             assertThat(total(GossipMeter.CONNECTIONS_LOST))
                     .as("a keep-alive that is not answered in time ends its connection")
                     .isEqualTo(lost);
-            Cluster.await(
+            Await.until(
                     "each push was received, or its refusal counted",
                     // The meter also includes connections that never sent a hello.
                     () -> pushesNotReceived() - notReceived <= total(GossipMeter.REFUSED) - refused);
             assertThat(departures).isEmpty();
             assertThat(isFullyConnected()).isTrue();
-            assertThat(log.list)
-                    .filteredOn(event -> event.getLevel() == Level.ERROR)
-                    .isEmpty();
+            assertThat(log.errors()).isEmpty();
         }
     }
 

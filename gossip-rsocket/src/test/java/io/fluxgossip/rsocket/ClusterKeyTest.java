@@ -8,6 +8,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -41,7 +42,7 @@ class ClusterKeyTest {
     private void assertReplicate(GossipNode one, GossipNode other, String key) {
         other.topic(SPEC);
         one.topic(SPEC).put(key, "1").block(Cluster.LIMIT);
-        Cluster.await(key, () -> other.topic(SPEC).get(key) != null);
+        Await.until(key, () -> other.topic(SPEC).get(key) != null);
     }
 
     @Test
@@ -125,7 +126,7 @@ class ClusterKeyTest {
         Keyring ring = Keyring.of(first, others);
         rings.add(ring);
         GossipNode node = cluster.start(name, spec -> spec.secret(ring));
-        Cluster.await(name, () -> node.currentMembers().size() == rings.size() - 1);
+        Await.until(name, () -> node.currentMembers().size() == rings.size() - 1);
         return node;
     }
 

@@ -9,6 +9,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Held;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.FaultyNetwork;
@@ -44,7 +45,7 @@ class ExplanationTest {
         start("paused").topic(SPEC);
         start("closed");
         start("full").topic(SPEC.maxKeys(1));
-        Cluster.await("all have met", () -> first.currentMembers().size() == 4);
+        Await.until("all have met", () -> first.currentMembers().size() == 4);
         Version before = topic.put("first", "v").blockOptional(Cluster.LIMIT).orElseThrow();
         Held held = topic.whenHeldBy(before, Ack.of(4), Cluster.LIMIT)
                 .blockOptional(Cluster.LIMIT)

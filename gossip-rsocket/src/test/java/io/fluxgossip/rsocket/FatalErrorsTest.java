@@ -1,16 +1,11 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.LogLines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
-import io.fluxgossip.GossipNode;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -20,17 +15,11 @@ class FatalErrorsTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final FatalErrors fatal = new FatalErrors();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void listen() {
-        log.start();
-        ((Logger) LoggerFactory.getLogger(GossipNode.class)).addAppender(log);
-    }
+    private final LogLines log = new LogLines();
 
     @AfterEach
     void close() {
-        ((Logger) LoggerFactory.getLogger(GossipNode.class)).detachAppender(log);
+        log.close();
     }
 
     private static Mono<String> thrown(Throwable error) {
@@ -63,7 +52,7 @@ class FatalErrorsTest {
                     .expectError()
                     .verify(LIMIT);
         }
-        assertThat(log.list).hasSize(2);
+        assertThat(log.all()).hasSize(2);
     }
 
     @Test
@@ -75,6 +64,6 @@ class FatalErrorsTest {
         StepVerifier.create(fatal.signalInsteadOfThrowing(Mono.empty()))
                 .expectComplete()
                 .verify(LIMIT);
-        assertThat(log.list).isEmpty();
+        assertThat(log.all()).isEmpty();
     }
 }

@@ -6,6 +6,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.testing.FaultyNetwork;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class FaultyNetworkTest {
     @BeforeEach
     void meet() {
         a.put("first", "a").block(Cluster.LIMIT);
-        Cluster.await("they have met", () -> b.containsKey("first"));
+        Await.until("they have met", () -> b.containsKey("first"));
     }
 
     @AfterEach
@@ -49,13 +50,13 @@ class FaultyNetworkTest {
         network.cut(List.of("a"), List.of("b"));
         a.put("k", "of a").block(Cluster.LIMIT);
         b.put("l", "of b").block(Cluster.LIMIT);
-        Cluster.await(
+        Await.until(
                 "both have noticed",
                 () -> nodeA.currentMembers().isEmpty() && nodeB.currentMembers().isEmpty());
         assertThat(a.keys()).containsOnly("first", "k");
         assertThat(b.keys()).containsOnly("first", "l");
         network.heal();
-        Cluster.await("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
+        Await.until("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
     }
 
     @Test
@@ -67,7 +68,7 @@ class FaultyNetworkTest {
             a.put("k" + i, "v").block(Cluster.LIMIT);
         }
         network.loss(0); // with half of the probes lost for longer, the nodes would declare each other failed
-        Cluster.await("all has come", () -> b.size() == 51);
+        Await.until("all has come", () -> b.size() == 51);
         assertThat(network.links()).extracting(FaultyNetwork.Link::from).contains("a", "b");
     }
 
@@ -77,11 +78,11 @@ class FaultyNetworkTest {
         network.pause("b");
         a.put("k", "of a").block(Cluster.LIMIT);
         b.put("l", "of b").block(Cluster.LIMIT);
-        Cluster.await("it seems to be gone", () -> nodeA.currentMembers().isEmpty());
+        Await.until("it seems to be gone", () -> nodeA.currentMembers().isEmpty());
         assertThat(a.keys()).containsOnly("first", "k");
         assertThat(b.keys()).containsOnly("first", "l");
         network.resume("b");
-        Cluster.await("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
+        Await.until("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
         network.resume("b");
     }
 }

@@ -6,6 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Detection;
 import java.time.Duration;
 import java.util.Queue;
@@ -31,7 +32,7 @@ class HealthTest {
     }
 
     private static void awaitLast(Queue<Health.State> states, Health.State expected) {
-        Cluster.await("health is " + expected, () -> isLast(states, expected));
+        Await.until("health is " + expected, () -> isLast(states, expected));
     }
 
     @Test
@@ -75,9 +76,9 @@ class HealthTest {
             awaitLast(health, Health.State.UP);
             Queue<MemberEvent> members = new ConcurrentLinkedQueue<>();
             second.members().subscribe(members::add);
-            Cluster.await("the other one is seen", () -> !members.isEmpty());
+            Await.until("the other one is seen", () -> !members.isEmpty());
             first.leave().block(Cluster.LIMIT);
-            Cluster.await("the goodbye is heard", () -> members.stream().anyMatch(MemberEvent.Left.class::isInstance));
+            Await.until("the goodbye is heard", () -> members.stream().anyMatch(MemberEvent.Left.class::isInstance));
             assertThat(health).doesNotContain(Health.State.ISOLATED);
             awaitLast(health, Health.State.UP);
         }

@@ -6,6 +6,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
@@ -43,7 +44,7 @@ class HealthyPeerTest {
      * Asserts that one of three writes arrives within a second. The others may be delayed by a stall of the machine.
      */
     private static void assertReplicatesSoon(GossipNode healthy, GossipNode node) {
-        Cluster.await("they have met", () -> healthy.currentMembers().size() == 1);
+        Await.until("they have met", () -> healthy.currentMembers().size() == 1);
         assertThat(LongStream.range(0, 3).map(time -> millisUntilSeen("v" + time, healthy, node)))
                 .anyMatch(millis -> millis < 1_000);
     }
@@ -51,7 +52,7 @@ class HealthyPeerTest {
     private static long millisUntilSeen(String value, GossipNode from, GossipNode to) {
         long begin = System.nanoTime();
         from.topic(SPEC).put("k", value).block(Cluster.LIMIT);
-        Cluster.await(value, () -> value.equals(to.topic(SPEC).get("k")));
+        Await.until(value, () -> value.equals(to.topic(SPEC).get("k")));
         return Duration.ofNanos(System.nanoTime() - begin).toMillis();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.rsocket.bounds.Bound;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class HostilePeerTest {
                 .seeds(Seeds.fixed(victim.address().toString()))
                 .startNow(Cluster.LIMIT));
         topic = peer.topic(AttackedNode.SPEC);
-        Cluster.await("all has come", () -> topic.get("k299") != null);
+        Await.until("all has come", () -> topic.get("k299") != null);
         assertAnswersSoon("at first");
     }
 
@@ -98,7 +99,7 @@ class HostilePeerTest {
     private static long roundTripMillis(String ping) {
         long start = System.nanoTime();
         topic.put("ping", ping).block(Cluster.LIMIT);
-        Cluster.await("an answer " + ping, () -> ping.equals(topic.get("pong")));
+        Await.until("an answer " + ping, () -> ping.equals(topic.get("pong")));
         return Duration.ofNanos(System.nanoTime() - start).toMillis();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Detection;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -41,7 +42,7 @@ class KeepAliveTest {
                     node -> spec.apply(node).seeds(Seeds.fixed(a.address())).meters(registry));
             Cluster.awaitMet(b, "a");
             assertThat(log.count("keepAliveTimeout is PT3S", "PT6S is used")).isEqualTo(2);
-            Cluster.await(
+            Await.until(
                     "three tests",
                     () -> count(GossipMeter.CONNECTIONS_OPENED) >= 1 && hasPassed(every.multipliedBy(3)));
             assertThat(count(GossipMeter.CONNECTIONS_LOST)).isZero();
@@ -67,7 +68,7 @@ class KeepAliveTest {
                                 .meters(registry));
                 Cluster.awaitMet(b, "a");
                 proxy.stall();
-                Cluster.await("closed", () -> count(GossipMeter.CONNECTIONS_LOST) >= 1);
+                Await.until("closed", () -> count(GossipMeter.CONNECTIONS_LOST) >= 1);
             }
         }
     }

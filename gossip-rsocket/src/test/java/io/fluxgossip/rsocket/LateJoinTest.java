@@ -8,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -58,11 +59,11 @@ class LateJoinTest {
                                 .seeds(Seeds.fixed(proxy.address().toString()))
                                 .startNow(Cluster.LIMIT))
                         .topic(SPEC);
-                Cluster.await("half of it is there", LIMIT, () -> there.size() > ENTRIES / 2);
+                Await.until("half of it is there", LIMIT, () -> there.size() > ENTRIES / 2);
                 proxy.cut();
-                Cluster.await("all of it is there", LIMIT, () -> there.size() == ENTRIES + 100);
+                Await.until("all of it is there", LIMIT, () -> there.size() == ENTRIES + 100);
                 updates.dispose();
-                Cluster.await("and the last update", LIMIT, () -> isEqual(here, there));
+                Await.until("and the last update", LIMIT, () -> isEqual(here, there));
 
                 double again = counted(GossipMeter.ENTRIES_DUPLICATE);
                 System.err.printf(

@@ -1,4 +1,6 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.ChildJvm;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,9 +32,7 @@ class LoadedClassesTest {
     @Test
     void connectingDoesNotLoadTheDnsClientOfNetty(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("classes.txt");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder command = new ProcessBuilder(java, "-verbose:class", TwoNodes.class.getName());
-        command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        ProcessBuilder command = ChildJvm.of(TwoNodes.class, List.of("-verbose:class"));
         Process process =
                 command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {

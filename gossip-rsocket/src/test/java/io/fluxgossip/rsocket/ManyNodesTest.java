@@ -1,4 +1,5 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -9,6 +10,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.testing.FaultyNetwork;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -87,7 +89,7 @@ class ManyNodesTest {
     void nodesFormClusterReplicateWriteAndDetectFailure() {
         List<GossipNode> nodes = startAll(NODES);
         printProgress("all are started");
-        Cluster.await(
+        Await.until(
                 "all know each other",
                 LIMIT,
                 () -> nodes.stream().allMatch(node -> node.currentMembers().size() == NODES - 1));
@@ -97,12 +99,12 @@ class ManyNodesTest {
         List<Topic<String, String>> topics =
                 nodes.stream().map(node -> node.topic(SPEC)).toList();
         topics.get(0).put("k", "v").block(LIMIT);
-        Cluster.await("a write is everywhere", LIMIT, () -> topics.stream().allMatch(topic -> topic.containsKey("k")));
+        Await.until("a write is everywhere", LIMIT, () -> topics.stream().allMatch(topic -> topic.containsKey("k")));
         printProgress("a write is everywhere");
 
         failures.clear();
         network.pause("n1");
-        Cluster.await(
+        Await.until(
                 "all others notice that one is gone",
                 LIMIT,
                 () -> nodes.stream()

@@ -7,6 +7,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -50,9 +51,9 @@ class ManyTopicsTest {
                     .concatMap(topic -> topic.put("k", "v".repeat(valueChars)))
                     .blockLast(Cluster.LIMIT);
             List<Topic<String, String>> here = open(start(cluster, "b"));
-            Cluster.await("all is there", () -> here.stream().allMatch(topic -> topic.containsKey("k")));
+            Await.until("all is there", () -> here.stream().allMatch(topic -> topic.containsKey("k")));
             there.get(7).put("later", "v").block(Cluster.LIMIT);
-            Cluster.await("what comes later is there", () -> here.get(7).containsKey("later"));
+            Await.until("what comes later is there", () -> here.get(7).containsKey("later"));
             assertThat(registry.get(GossipMeter.REFUSED.meterName()).functionCounters())
                     .allMatch(refused -> refused.count() == 0);
         }

@@ -7,6 +7,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
@@ -41,7 +42,7 @@ class ManyWritersTest {
             Disposable watching = there.states().take(20).subscribe(snapshots::add);
 
             Map<String, Version> written = writeFromAllThreads(here);
-            Cluster.await("all on both", () -> here.size() == THREADS * PUTS && there.size() == THREADS * PUTS);
+            Await.until("all on both", () -> here.size() == THREADS * PUTS && there.size() == THREADS * PUTS);
 
             watching.dispose();
             for (Snapshot<String, String> snapshot : snapshots) {

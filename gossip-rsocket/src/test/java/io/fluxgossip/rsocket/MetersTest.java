@@ -7,6 +7,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.Gauge;
@@ -48,13 +49,13 @@ class MetersTest {
             Topic<String, String> there = cluster.start("b").topic(SPEC);
             Cluster.awaitMet(a, "b");
             here.put("k", "1").block(Cluster.LIMIT);
-            Cluster.await("seen", () -> "1".equals(there.get("k")));
+            Await.until("seen", () -> "1".equals(there.get("k")));
             there.remove("k").block(Cluster.LIMIT);
-            Cluster.await("removed", () -> here.get("k") == null);
+            Await.until("removed", () -> here.get("k") == null);
             here.changes().subscribe();
 
-            Cluster.await("pushed", () -> value(GossipMeter.PUSHES_SENT) >= 1);
-            Cluster.await("applied", () -> value(GossipMeter.ENTRIES_APPLIED) == 1);
+            Await.until("pushed", () -> value(GossipMeter.PUSHES_SENT) >= 1);
+            Await.until("applied", () -> value(GossipMeter.ENTRIES_APPLIED) == 1);
             assertThat(registry.get(GossipMeter.PROPAGATION.meterName()).timer().count())
                     .as("what b wrote took some time to a; what a wrote itself is not counted")
                     .isEqualTo(1);
@@ -65,7 +66,7 @@ class MetersTest {
             assertThat(value(GossipMeter.MEMBERS)).isEqualTo(1);
             assertThat(value(GossipMeter.BYTES_SENT)).isPositive();
             assertThat(value(GossipMeter.BYTES_RECEIVED)).isPositive();
-            Cluster.await("kept", () -> value(GossipMeter.JOURNAL_BYTES) > 0);
+            Await.until("kept", () -> value(GossipMeter.JOURNAL_BYTES) > 0);
             assertThat(Arrays.stream(GossipMeter.values())
                             .filter(meter -> registry.find(meter.meterName()).meter() == null))
                     .as("every documented meter is there")

@@ -1,4 +1,5 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -45,11 +47,11 @@ class ReconnectTest {
                 Cluster.awaitMet(a, "b");
                 List<MemberEvent> events = new CopyOnWriteArrayList<>();
                 a.members().subscribe(events::add);
-                Cluster.await("joined", () -> events.size() == 1);
+                Await.until("joined", () -> events.size() == 1);
 
                 proxy.cut();
                 here.put("missed", "1").block(Cluster.LIMIT);
-                Cluster.await("fetched", () -> "1".equals(there.get("missed")));
+                Await.until("fetched", () -> "1".equals(there.get("missed")));
                 assertThat(events).as("a connection is not a member").hasSize(1);
             }
         }
@@ -63,7 +65,7 @@ class ReconnectTest {
             GossipNode b = cluster.start("b");
             b.topic(SPEC).put("mine", "1").block(Cluster.LIMIT);
             Cluster.awaitMet(a, "b");
-            Cluster.await("seen", () -> "1".equals(a.topic(SPEC).get("mine")));
+            Await.until("seen", () -> "1".equals(a.topic(SPEC).get("mine")));
             Flux<MemberEvent> events = a.members().replay().autoConnect(0);
             events.blockFirst(Cluster.LIMIT); // a subscriber that saw only the next run would get Joined
             b.dispose();
@@ -74,7 +76,7 @@ class ReconnectTest {
                     .seeds(Seeds.fixed(a.address().toString()))
                     .startNow(Cluster.LIMIT));
             assertThat(again.id().generation()).isGreaterThan(b.id().generation());
-            Cluster.await("fetched", () -> "1".equals(again.topic(SPEC).get("mine")));
+            Await.until("fetched", () -> "1".equals(again.topic(SPEC).get("mine")));
             events.ofType(MemberEvent.Restarted.class)
                     .filter(restarted -> restarted.previous().equals(b.id()))
                     .blockFirst(Cluster.LIMIT);
@@ -96,7 +98,7 @@ class ReconnectTest {
             old.onDispose().block(Cluster.LIMIT);
             cluster.start("new", spec -> spec.bind("127.0.0.1", port));
             Cluster.awaitMet(a, "new");
-            Cluster.await("old has failed", () -> a.currentMembers().size() == 1);
+            Await.until("old has failed", () -> a.currentMembers().size() == 1);
             FunctionCounter lost =
                     registry.get(GossipMeter.CONNECTIONS_LOST.meterName()).functionCounter();
             double before = lost.count();
@@ -118,9 +120,9 @@ class ReconnectTest {
                 Topic<String, String> here = a.topic(SPEC);
                 Topic<String, String> there = b.topic(SPEC);
                 here.put("k", "1").block(Cluster.LIMIT);
-                Cluster.await("seen", () -> "1".equals(there.get("k")));
+                Await.until("seen", () -> "1".equals(there.get("k")));
                 there.put("k", "2").block(Cluster.LIMIT);
-                Cluster.await("seen back", () -> "2".equals(here.get("k")));
+                Await.until("seen back", () -> "2".equals(here.get("k")));
             }
         }
     }

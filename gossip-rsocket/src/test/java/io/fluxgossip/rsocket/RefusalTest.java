@@ -1,17 +1,16 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.LogLines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
@@ -37,17 +36,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /**
@@ -61,17 +57,11 @@ class RefusalTest {
 
     private final Cluster cluster = new Cluster();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void listen() {
-        log.start();
-        ((Logger) LoggerFactory.getLogger(GossipNode.class)).addAppender(log);
-    }
+    private final LogLines log = new LogLines();
 
     @AfterEach
     void close() {
-        ((Logger) LoggerFactory.getLogger(GossipNode.class)).detachAppender(log);
+        log.close();
         cluster.close();
     }
 
@@ -84,10 +74,7 @@ class RefusalTest {
     }
 
     private boolean isLogged(String... parts) {
-        return new ArrayList<>(log.list)
-                .stream()
-                        .map(ILoggingEvent::getFormattedMessage)
-                        .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
+        return log.countAtAnyLevel(parts) > 0;
     }
 
     /** Asserts that the node still accepts a connection and replicates over it. */
@@ -95,7 +82,7 @@ class RefusalTest {
         node.topic(SPEC).put("alive", "yes").block(Cluster.LIMIT);
         Topic<String, String> copy = cluster.start("witness", spec -> spec.seeds(Seeds.fixed(node.address())))
                 .topic(SPEC);
-        Cluster.await("the write on a new peer", () -> "yes".equals(copy.get("alive")));
+        Await.until("the write on a new peer", () -> "yes".equals(copy.get("alive")));
     }
 
     @Test
@@ -114,7 +101,7 @@ class RefusalTest {
                         RawPeer.NO_FLAGS,
                         RawPeer.bytes(new Frame.Tell(new Message.Push("t", Delta.of(run)))));
             }
-            Cluster.await("four writes", () -> topic.size() == 4);
+            Await.until("four writes", () -> topic.size() == 4);
             assertThat(refused()).isZero();
 
             assertThat(peer.frame(7, RawPeer.FIRE_AND_FORGET, RawPeer.NO_FLAGS, new byte[1])
@@ -149,10 +136,10 @@ class RefusalTest {
                 .name("b")
                 .seeds(Seeds.fixed(a.address().toString()))
                 .startNow(Cluster.LIMIT));
-        Cluster.await(
+        Await.until(
                 "said by the one called",
                 () -> isLogged("connection from", "this is cluster 'test', b belongs to cluster 'other'"));
-        Cluster.await(
+        Await.until(
                 "said by the caller",
                 () -> isLogged(
                         "connection to",
@@ -165,11 +152,11 @@ class RefusalTest {
     void nodeWithoutMembershipRightIsRefusedWhicheverSideDials() {
         cluster.start("listening");
         GossipNode node = cluster.start("a", spec -> spec.rights(Rights.ALL.among("b"::equals)));
-        Cluster.await(
+        Await.until(
                 "said to the one called",
                 () -> isLogged("connection to", "its rights do not allow listening to be a member"));
         cluster.start("calling");
-        Cluster.await(
+        Await.until(
                 "said to the caller",
                 () -> isLogged("refused by the peer", "its rights do not allow calling to be a member"));
         assertThat(node.currentMembers()).isEmpty();
@@ -217,7 +204,7 @@ class RefusalTest {
             Payload piece = stranger.requestStream(ByteBufPayload.create(noise)).blockLast(Cluster.LIMIT);
             Objects.requireNonNull(piece).release();
         }
-        Cluster.await("all are counted", () -> refused() >= 3_000);
+        Await.until("all are counted", () -> refused() >= 3_000);
         assertThat(ask(stranger, new Frame.Tell(new Message.Exchange(List.of()))))
                 .isInstanceOf(Frame.Tell.class);
         stranger.dispose();
@@ -249,7 +236,7 @@ class RefusalTest {
                         .block(Cluster.LIMIT))
                 .hasMessageContaining("1048576");
         stranger.fireAndForget(ByteBufPayload.create(tooLarge)).block(Cluster.LIMIT);
-        Cluster.await("both are counted", () -> refused() == 2);
+        Await.until("both are counted", () -> refused() == 2);
         assertThat(isLogged("the limit is 1048576 bytes (RSocketSpec.maxMessageBytes)"))
                 .isTrue();
         assertAlive(a);
@@ -268,7 +255,7 @@ class RefusalTest {
             out.write(new byte[] {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF});
             out.write(new byte[100]);
             out.flush();
-            Cluster.await("refused", () -> isLogged("a frame of 16777215 bytes, limit 8192"));
+            Await.until("refused", () -> isLogged("a frame of 16777215 bytes, limit 8192"));
             assertThat(isClosed(raw)).isTrue();
         }
         assertAlive(a);

@@ -8,6 +8,7 @@ import io.fluxgossip.Member;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ class RollingRestartTest {
             IntStream.range(0, NODES)
                     .forEach(number -> nodes.add(start(number, nodes.subList(0, Math.min(1, nodes.size())))));
             write(0);
-            Cluster.await("all hold the first writes", () -> hold(NODES));
+            Await.until("all hold the first writes", () -> hold(NODES));
             for (int i = 0; i < NODES; i++) {
                 restarts++;
                 GossipNode old = nodes.remove(i);
@@ -73,9 +74,9 @@ class RollingRestartTest {
                 write(2 * i + 2);
             }
             int keys = NODES + NODES * (NODES - 1) + NODES * NODES;
-            Cluster.await("all hold all writes", Duration.ofSeconds(30), () -> hold(keys));
+            Await.until("all hold all writes", Duration.ofSeconds(30), () -> hold(keys));
             List<Map<String, Member>> views = nodes.stream().map(this::seenBy).toList();
-            Cluster.await(
+            Await.until(
                     "all see the last life of all others",
                     () -> views.stream().allMatch(view -> view.size() == NODES - 1 && isUpToDate(view)));
             assertThat(failed).isEmpty();

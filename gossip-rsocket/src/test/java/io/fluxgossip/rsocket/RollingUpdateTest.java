@@ -1,4 +1,5 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Hello;
@@ -148,7 +150,7 @@ class RollingUpdateTest {
         List<GossipNode> nodes = start(NODES, List.of());
         IntStream.range(0, KEYS)
                 .forEach(i -> nodes.get(0).topic(SPEC).put("k" + i, "v").block(Cluster.LIMIT));
-        Cluster.await("all hold all", () -> nodes.stream().allMatch(RollingUpdateTest::holdsAll));
+        Await.until("all hold all", () -> nodes.stream().allMatch(RollingUpdateTest::holdsAll));
         return nodes;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.Await;
 import org.junit.jupiter.api.Test;
 
 /** Checks that two nodes with the same name both report the conflict and identify each other. */
@@ -23,9 +24,9 @@ class SameNameTest {
             GossipNode first = cluster.start("twin", spec -> spec.seeds(Seeds.fixed(seed.address())));
             Cluster.awaitMet(first, "seed");
             GossipNode second = cluster.start("twin", spec -> spec.seeds(Seeds.fixed(seed.address())));
-            Cluster.await("both know", () -> reportsNameConflict(first, second) && reportsNameConflict(second, first));
+            Await.until("both know", () -> reportsNameConflict(first, second) && reportsNameConflict(second, first));
             second.leave().block(Cluster.LIMIT);
-            Cluster.await("the name is free", () -> first.currentHealth().state() == Health.State.UP);
+            Await.until("the name is free", () -> first.currentHealth().state() == Health.State.UP);
             assertThat(seed.currentHealth().state()).isEqualTo(Health.State.UP);
         }
     }

@@ -1,8 +1,10 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,23 +49,16 @@ class SaturationTest {
     }
 
     private void start(String name, Path directory) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SaturatedNode.class.getName(),
-                name,
-                directory.toString()));
-        command.addAll(after("a address ").keySet());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder jvm = ChildJvm.of(
+                SaturatedNode.class, List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"), name, directory.toString());
+        jvm.command().addAll(after("a address ").keySet());
+        Process process = jvm.redirectErrorStream(true).start();
         processes.add(process);
         Flux.fromStream(process.inputReader().lines())
                 .subscribeOn(Schedulers.boundedElastic())
                 .onErrorComplete(UncheckedIOException.class)
                 .subscribe(line -> lines.putIfAbsent(name + " " + line, now()));
-        Cluster.await(name + " listens", () -> !after(name + " address ").isEmpty());
+        Await.until(name + " listens", () -> !after(name + " address ").isEmpty());
     }
 
     private Map<String, Long> after(String prefix) {
@@ -83,7 +78,7 @@ class SaturationTest {
         long killed = now();
         Map<String, Long> written = after("c written ");
         processes.get(2).destroyForcibly().onExit().join();
-        Cluster.await("c has failed", () -> lines.containsKey("a failed c") && lines.containsKey("b failed c"));
+        Await.until("c has failed", () -> lines.containsKey("a failed c") && lines.containsKey("b failed c"));
         assertThat(lines).doesNotContainKeys("a failed b", "b failed a");
         kill();
         long slowest = written.entrySet().stream()

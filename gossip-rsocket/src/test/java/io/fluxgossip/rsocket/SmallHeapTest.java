@@ -1,4 +1,6 @@
 package io.fluxgossip.rsocket;
+import io.fluxgossip.fixtures.ChildJvm;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,13 +57,8 @@ class SmallHeapTest {
 
     private static Process start(GossipNode seed, Path log) throws IOException {
         Files.createFile(log);
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SmallHeapNode.class.getName(),
-                        seed.address().toString())
+        return ChildJvm.of(
+                        SmallHeapNode.class, List.of("-Xmx64m"), seed.address().toString())
                 .redirectError(log.toFile())
                 .start();
     }

@@ -13,6 +13,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
 import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
@@ -49,7 +50,7 @@ import reactor.core.scheduler.Schedulers;
 class ThreeUsesOnRealThreadsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long SEED = Long.getLong("gossip.seed", 1);
+    private static final long SEED = TestSeeds.one();
     private static final int REPLACEMENTS = 6;
     private static final int STEPS = 60;
     private static final TopicSpec<String, Long> SPEC = TopicSpec.of("numbers", Codec.utf8(), Codec.json(Long.class));

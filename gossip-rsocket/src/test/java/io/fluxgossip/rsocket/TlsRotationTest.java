@@ -11,6 +11,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.secret.Keyring;
@@ -173,7 +174,7 @@ class TlsRotationTest {
     @Tag("long")
     void rotatingCertificatesAuthorityAndClusterKeyUnderLoadLosesNoWrite() {
         IntStream.range(0, NODES).forEach(number -> start("n" + number));
-        Cluster.await(
+        Await.until(
                 "all are connected",
                 () -> members.stream()
                         .allMatch(member -> member.node().currentMembers().size() == NODES - 1));
@@ -193,7 +194,7 @@ class TlsRotationTest {
 
         rotated.tryEmitEmpty().orThrow();
         assertThat(written).succeedsWithin(Cluster.LIMIT);
-        Cluster.await("all hold all updates", () -> allHold(written.join()));
+        Await.until("all hold all updates", () -> allHold(written.join()));
         assertThat(failed).isEmpty();
         assertThat(log.count("cannot use the new credentials")).isEqualTo(1);
         assertThat(log.count("the proof is wrong")).isZero();
@@ -207,7 +208,7 @@ class TlsRotationTest {
         Set<X509Certificate> before = presentedCertificates().block(Cluster.LIMIT);
         member.secret().put("-----BEGIN CERTIFICATE-----\nbroken\n-----END CERTIFICATE-----", "", "");
         log.await(member.name() + "@", "cannot use the new credentials", "tls.crt holds a broken certificate");
-        Cluster.await("counted more than once", () -> refused(member) > 1);
+        Await.until("counted more than once", () -> refused(member) > 1);
         assertThat(presentedCertificates().block(Cluster.LIMIT)).isEqualTo(before);
         assertThat(log.count("cannot use the new credentials")).isEqualTo(1);
     }
@@ -263,13 +264,13 @@ class TlsRotationTest {
         Set<SocketLink> before = a.transport().links();
 
         breakFileOf(a);
-        Cluster.await("degraded", () -> health.contains(Health.State.DEGRADED));
+        Await.until("degraded", () -> health.contains(Health.State.DEGRADED));
         b.topic().put("k", "1").block(Cluster.LIMIT);
-        Cluster.await("goes on", () -> "1".equals(a.topic().get("k")));
+        Await.until("goes on", () -> "1".equals(a.topic().get("k")));
         assertThat(a.transport().links()).isEqualTo(before);
 
         a.secret().put(old.issue("a"), old);
-        Cluster.await("up", () -> new ArrayList<>(health).get(health.size() - 1) == Health.State.UP);
+        Await.until("up", () -> new ArrayList<>(health).get(health.size() - 1) == Health.State.UP);
     }
 
     private double refused(Member member) {

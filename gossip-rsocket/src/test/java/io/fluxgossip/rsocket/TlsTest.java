@@ -9,6 +9,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.tls.Credentials;
 import io.fluxgossip.rsocket.tls.Tls;
@@ -43,7 +44,7 @@ class TlsTest {
         for (Topic<String, String> writer : topics) {
             String value = "from " + topics.indexOf(writer);
             writer.put("k", value).block(Cluster.LIMIT);
-            Cluster.await("seen", () -> topics.stream().allMatch(topic -> value.equals(topic.get("k"))));
+            Await.until("seen", () -> topics.stream().allMatch(topic -> value.equals(topic.get("k"))));
         }
     }
 
@@ -122,7 +123,7 @@ class TlsTest {
                             .meters(registry));
 
             log.await("a@", "an intermediate certificate");
-            Cluster.await("degraded", () -> node.currentHealth().state() == Health.State.DEGRADED);
+            Await.until("degraded", () -> node.currentHealth().state() == Health.State.DEGRADED);
 
             assertThat(node.currentHealth().reasons())
                     .singleElement()

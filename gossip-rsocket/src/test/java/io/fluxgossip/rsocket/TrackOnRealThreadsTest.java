@@ -9,6 +9,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.OverloadedException;
@@ -37,7 +38,7 @@ class TrackOnRealThreadsTest {
     private static final int VISITS = 20_000;
 
     private final Cluster cluster = new Cluster();
-    private final SplittableRandom random = new SplittableRandom(Long.getLong("gossip.seed", 1));
+    private final SplittableRandom random = new SplittableRandom(TestSeeds.one());
 
     /** The encoded value and the stream of each subscription. */
     private final Queue<WeakReference<Object>> objects = new ConcurrentLinkedQueue<>();

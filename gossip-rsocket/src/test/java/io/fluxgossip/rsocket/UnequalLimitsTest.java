@@ -7,6 +7,7 @@ import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class UnequalLimitsTest {
             here.put("before", "v").block(Cluster.LIMIT);
             here.put("large", "v".repeat(SMALL)).block(Cluster.LIMIT);
             here.put("behind", "v").block(Cluster.LIMIT);
-            Cluster.await("all else is there", () -> there.keys().size() == 2);
+            Await.until("all else is there", () -> there.keys().size() == 2);
             double before = registry.get(GossipMeter.BYTES_SENT.meterName())
                     .functionCounter()
                     .count();

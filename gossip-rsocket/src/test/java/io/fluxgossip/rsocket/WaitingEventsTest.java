@@ -7,6 +7,7 @@ import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.OverloadedException;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,7 +29,7 @@ class WaitingEventsTest {
             for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory() / 15; bytes += large.length) {
                 full.publish(large).subscribe(null, refusals::add);
             }
-            Cluster.await("a refusal", () -> !refusals.isEmpty());
+            Await.until("a refusal", () -> !refusals.isEmpty());
             assertThat(refusals.peek()).isInstanceOf(OverloadedException.class);
             assertThat(node.topic(SPEC).publish("e").block(Cluster.LIMIT)).isNotNull();
         }

@@ -7,6 +7,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.Cluster;
 import java.util.Map;
@@ -102,7 +103,7 @@ class MistakesTest {
                         GossipNode node = context.getBean(GossipNode.class);
                         CompletableFuture<Void> ready = node.ready().toFuture();
 
-                        Cluster.await(
+                        Await.until(
                                 "the topic is held back",
                                 () -> node.currentHealth().reasons().toString().contains("'tickets' is held back"));
                         assertThat(ready).isNotDone();

@@ -9,10 +9,10 @@ import io.fluxgossip.MergingSpec;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.CertificateAuthority;
 import io.fluxgossip.spring.cache.ReactiveCachesTest;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.pkitesting.X509Bundle;
@@ -103,7 +103,7 @@ class QuietApplicationTest {
             }
             for (ConfigurableApplicationContext instance : instances) {
                 GossipNode node = instance.getBean(GossipNode.class);
-                DiscoveryTest.await("all are there", () -> node.currentMembers().size() == 2);
+                Await.until("all are there", () -> node.currentMembers().size() == 2);
                 ReactiveLoadBalancer<?> billing =
                         instance.getBean(LoadBalancerClientFactory.class).getInstance("billing");
                 assertThat(Mono.from(billing.choose())

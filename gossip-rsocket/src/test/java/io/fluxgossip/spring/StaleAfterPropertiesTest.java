@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +27,7 @@ class StaleAfterPropertiesTest {
                     .run(context -> {
                         GossipNode node = context.getBean(GossipNode.class);
 
-                        DiscoveryTest.await(
+                        Await.until(
                                 "a reason",
                                 () -> node.currentHealth().reasons().stream()
                                         .anyMatch(reason -> reason.startsWith("topic 'flags' is stale")));
@@ -48,7 +48,7 @@ class StaleAfterPropertiesTest {
                 .withPropertyValues(
                         "fluxgossip.topics.flags.stale-after=1h", "fluxgossip.topics.flags.stale-ack=" + ack)
                 .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
-                .run(context -> DiscoveryTest.await(
+                .run(context -> Await.until(
                         "the gauge",
                         () -> context.getBean(MeterRegistry.class)
                                         .find(GossipMeter.STALENESS)

@@ -10,9 +10,9 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.RSocketGossip;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.spring.features.GossipFeatureProvider;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.lang.reflect.InvocationTargetException;
@@ -165,7 +165,7 @@ class StartAndEndTest {
     }
 
     private void awaitLastMilestone(Object milestone) {
-        DiscoveryTest.await(
+        Await.until(
                 "" + milestone,
                 () -> !milestones.isEmpty()
                         && milestones.get(milestones.size() - 1).equals(milestone));
@@ -305,7 +305,7 @@ class StartAndEndTest {
 
         contexts.get(0).close();
 
-        DiscoveryTest.await("the end of the launcher", () -> !launcher.isAlive());
+        Await.until("the end of the launcher", () -> !launcher.isAlive());
         assertThat(launcher.error).isNull();
         assertThat(milestones).containsExactly(LivenessState.CORRECT);
     }

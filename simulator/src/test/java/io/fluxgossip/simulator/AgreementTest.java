@@ -2,6 +2,7 @@ package io.fluxgossip.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Entry;
@@ -82,7 +83,7 @@ class AgreementTest {
     @Tag("slow")
     void sixteenNodesReportAgreementWithinThreeIntervals(String mode) {
         Duration worst = Duration.ZERO;
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed : TestSeeds.from(1, 50)) {
             Simulation simulation = new Simulation(seed);
             simulation.network().latency(Duration.ofMillis(1), Duration.ofMillis(20));
             AgreementChecker checker = watch(simulation, 16, mode.equals("sync") ? Mode.sync() : Mode.async(INTERVAL));
@@ -106,7 +107,7 @@ class AgreementTest {
     @Tag("long")
     void completeAgreementIsNeverReportedFalselyUnderFaults() {
         int agreements = 0;
-        for (long seed = 1; seed <= 100; seed++) {
+        for (long seed : TestSeeds.from(1, 100)) {
             Simulation simulation = new Simulation(seed);
             SplittableRandom random = simulation.randomForScenario();
             simulation

@@ -1,14 +1,13 @@
 package io.fluxgossip.simulator;
+import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.Message;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,10 +55,6 @@ class TopicCountTest {
         });
     }
 
-    private static long allocated() {
-        return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
-    }
-
     /** Visiting all other topics whenever one is opened would allocate 1.1 MB per topic at 3,000 topics. */
     @ParameterizedTest
     @MethodSource("modes")
@@ -67,9 +62,9 @@ class TopicCountTest {
     void openingATopicAmongThousandsAllocatesBoundedMemory(Mode mode) {
         simulation.advance(Duration.ofSeconds(5));
         open(mode, 0, MANY - 1_000);
-        long before = allocated();
+        long before = Allocations.soFar();
         open(mode, MANY - 1_000, MANY);
-        assertThat((allocated() - before) / 1_000 / nodes.size()).isLessThan(MAX_BYTES_PER_TOPIC);
+        assertThat((Allocations.soFar() - before) / 1_000 / nodes.size()).isLessThan(MAX_BYTES_PER_TOPIC);
     }
 
     /** A change in one topic must not make the nodes compare all topics one by one. */

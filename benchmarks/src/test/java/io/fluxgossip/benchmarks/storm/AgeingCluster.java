@@ -1,8 +1,8 @@
 package io.fluxgossip.benchmarks.storm;
+import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventSpec;
@@ -28,7 +28,6 @@ import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,10 +221,7 @@ final class AgeingCluster implements AutoCloseable {
         cluster.advance(Duration.ofMinutes(1));
         long timers = hooks.firedTimers() - timersBefore;
         long heap = RetainedHeap.bytesOf(veteran) + RetainedHeap.bytesOf(newest);
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
-        write(newest);
-        long allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
+        long allocated = Allocations.of(() -> write(newest));
         return Map.of(
                 Cost.HEAP,
                 heap,

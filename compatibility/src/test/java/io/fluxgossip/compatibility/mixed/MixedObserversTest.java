@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.compatibility.Baseline;
 import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.fixtures.TestSeeds;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ class MixedObserversTest {
     private static void run(VersionLoader members, VersionLoader observer, int seeds) throws IOException {
         try (members;
                 observer) {
-            for (long seed = 0; seed < seeds; seed++) {
+            for (long seed : TestSeeds.from(0, seeds)) {
                 new Storm(members, seed).run(observer);
             }
         }

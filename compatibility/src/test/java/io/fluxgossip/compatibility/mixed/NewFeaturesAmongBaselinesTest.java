@@ -14,6 +14,7 @@ import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.compatibility.Baseline;
 import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Version;
 import java.io.IOException;
 import java.time.Instant;
@@ -97,7 +98,7 @@ class NewFeaturesAmongBaselinesTest {
 
     @Test
     void aSingletonNeverOverlapsInARollingUpdateWithLoss() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             try (Cluster cluster = new Cluster(seed)) {
                 AtomicInteger running = new AtomicInteger();
                 AtomicInteger most = new AtomicInteger();
@@ -128,7 +129,7 @@ class NewFeaturesAmongBaselinesTest {
     void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack(Baseline baseline) throws IOException {
         VersionLoader released = versions.get(Baseline.inMixedClusters().indexOf(baseline));
         try (VersionLoader today = VersionLoader.ofThisBuild()) {
-            for (long seed = 0; seed < SEEDS + SEEDS / 5; seed++) {
+            for (long seed : TestSeeds.from(0, SEEDS + SEEDS / 5)) {
                 try (Cluster cluster = new Cluster(seed)) {
                     IntStream.range(0, 20).forEach(row -> cluster.old.get(0).write("row" + row, "v"));
                     Map<String, Integer> running = new HashMap<>();

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,7 @@ class DeletedKeysTest {
     /** The table alternately fills and empties, for 250 steps each. */
     @Test
     void tableMatchesAMapUnderCollidingHashes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             SplittableRandom random = new SplittableRandom(seed);
             DeletedKeys deleted = new DeletedKeys();
             Map<Long, Delete> model = new HashMap<>();

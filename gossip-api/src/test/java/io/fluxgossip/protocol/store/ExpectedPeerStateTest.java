@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
@@ -83,7 +84,7 @@ class ExpectedPeerStateTest {
 
     @Test
     void expectedChecksumMatchesAPeerThatStoppedAtAnyWrite() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             SplittableRandom random = new SplittableRandom(seed);
             Replica all = Replica.empty(TopicConfig.of("t"), new NodeId("all", 1));
             Replica stopped = Replica.empty(TopicConfig.of("t"), new NodeId("stopped", 1));
@@ -160,7 +161,7 @@ class ExpectedPeerStateTest {
 
     @Test
     void stateAtATimestampIsTheLastWriteToEachKeyUpToThen() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             SplittableRandom random = new SplittableRandom(seed);
             Replica all = Replica.empty(TopicConfig.of("t"), new NodeId("all", 1));
             long moment = random.nextInt(WRITES);

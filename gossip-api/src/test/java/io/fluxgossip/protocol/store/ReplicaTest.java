@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
@@ -154,7 +155,7 @@ class ReplicaTest {
 
     @Test
     void totalsAndChecksumsMatchHeldEntriesUnderRandomOperations() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             RandomOperations operations = new RandomOperations(seed);
             for (int step = 0; step < STEPS; step++) {
                 operations.step();

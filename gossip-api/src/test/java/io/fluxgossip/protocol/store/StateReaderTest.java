@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
@@ -65,7 +66,7 @@ class StateReaderTest {
 
     @Test
     void piecesAddUpToTheFinalStateDespiteConcurrentWrites() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             Replica from = replica("from");
             Replica to = replica("to");
             SplittableRandom random = new SplittableRandom(seed);

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ class DormantTombstonesTest {
 
     @Test
     void tombstonesMatchASortedMapUnderRandomOperations() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.from(0, SEEDS)) {
             SplittableRandom random = new SplittableRandom(seed);
             DormantTombstones tombstones = of();
             NavigableMap<Long, Long> model = new TreeMap<>();

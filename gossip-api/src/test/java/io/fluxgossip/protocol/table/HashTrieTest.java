@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Internals;
+import io.fluxgossip.fixtures.TestSeeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +40,7 @@ class HashTrieTest {
     }
 
     private static Stream<SplittableRandom> seeds() {
-        long first = Long.getLong("gossip.seed", 1);
+        long first = TestSeeds.one();
         System.err.println("tries: seeds from " + first);
         return IntStream.range(0, 100).mapToObj(seed -> new SplittableRandom(first + seed));
     }

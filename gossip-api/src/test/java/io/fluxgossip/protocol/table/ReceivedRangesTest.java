@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -89,7 +90,7 @@ class ReceivedRangesTest {
     void rangesAreIndependentOfArrivalOrder() {
         List<Map.Entry<Long, Long>> received = new ArrayList<>(List.of(
                 Map.entry(0L, 2L), Map.entry(2L, 4L), Map.entry(6L, 8L), Map.entry(7L, 11L), Map.entry(20L, 21L)));
-        for (int seed = 0; seed < 50; seed++) {
+        for (long seed : TestSeeds.from(0, 50)) {
             Collections.shuffle(received, new Random(seed));
             ReceivedRanges ranges = new ReceivedRanges();
             received.forEach(range -> ranges.cover(range.getKey(), range.getValue()));

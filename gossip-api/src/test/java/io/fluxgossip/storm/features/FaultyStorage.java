@@ -1,4 +1,5 @@
 package io.fluxgossip.storm.features;
+import io.fluxgossip.fixtures.ForwardingJournal;
 
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
@@ -42,22 +43,21 @@ final class FaultyStorage implements Storage {
         return real.open(cluster, node).map(FaultyJournal::new);
     }
 
-    private final class FaultyJournal implements Journal {
-        private final Journal journal;
+    private final class FaultyJournal extends ForwardingJournal {
 
         FaultyJournal(Journal journal) {
-            this.journal = journal;
+            super(journal);
         }
 
         @Override
         public Flux<Storage.Entry> records() {
-            return journal.records().map(entry -> new Storage.Entry(entry.record(), SIZE_FACTOR * entry.bytes()));
+            return super.records().map(entry -> new Storage.Entry(entry.record(), SIZE_FACTOR * entry.bytes()));
         }
 
         /** Only the first reading fails, since a topic that cannot be read at all starts without its entries. */
         @Override
         public Flux<Storage.Entry> records(String topic) {
-            Flux<Storage.Entry> all = Journal.super.records(topic);
+            Flux<Storage.Entry> all = super.records(topic);
             AtomicBoolean isFirst = new AtomicBoolean(true);
             return Flux.defer(
                     () -> isFirst.getAndSet(false) ? all.concatMap(entry -> faulty(Mono.just(entry), 4)) : all);
@@ -65,17 +65,17 @@ final class FaultyStorage implements Storage {
 
         @Override
         public Mono<Integer> append(Storage.JournalRecord next, boolean forced) {
-            return faulty(journal.append(next, forced), 6).map(bytes -> SIZE_FACTOR * bytes);
+            return faulty(super.append(next, forced), 6).map(bytes -> SIZE_FACTOR * bytes);
         }
 
         @Override
         public Mono<Void> forget(String topic, long olderThan) {
-            return faulty(journal.forget(topic, olderThan), 2);
+            return faulty(super.forget(topic, olderThan), 2);
         }
 
         @Override
         public Mono<Void> close() {
-            return faulty(journal.close(), 2);
+            return faulty(super.close(), 2);
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.fluxgossip.shop;
 
+import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,7 +21,7 @@ final class ShopProcess implements AutoCloseable {
 
     final String name;
     final Cable cable;
-    private final int webPort = freePort();
+    private final int webPort = FreePorts.next();
     private final Process process;
 
     /**
@@ -29,34 +30,23 @@ final class ShopProcess implements AutoCloseable {
      * @param seed null if no other instance is running
      */
     ShopProcess(Class<?> main, String name, Path folder, @Nullable ShopProcess seed) throws IOException {
-        int gossipPort = freePort();
+        int gossipPort = FreePorts.next();
         this.name = name;
         this.cable = new Cable(gossipPort);
-        ProcessBuilder builder = new ProcessBuilder(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx200m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
+        ProcessBuilder builder = ChildJvm.of(
+                main,
+                List.of("-Xmx200m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
                 "--spring.config.additional-location=" + folder.resolve("production.yaml"),
                 "--shop.database=" + folder.resolve("database"),
                 "--server.address=127.0.0.1",
                 "--server.port=" + webPort,
                 "--fluxgossip.bind=127.0.0.1:" + gossipPort,
                 "--fluxgossip.advertise=127.0.0.1:" + cable.port(),
-                "--fluxgossip.seeds=127.0.0.1:" + (seed == null ? cable : seed.cable).port()));
+                "--fluxgossip.seeds=127.0.0.1:" + (seed == null ? cable : seed.cable).port());
         builder.environment().putAll(Map.of("HOSTNAME", name, "GOSSIP_KEY", "a key for this test only"));
         process = builder.redirectErrorStream(true)
                 .redirectOutput(folder.resolve(name + ".log").toFile())
                 .start();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private HttpRequest.Builder request(String path) {

@@ -2,13 +2,13 @@ package io.fluxgossip.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Checks the table on two instances in docs/reference/deployment.md, with real processes and the settings of
  * docs/guide/production.md.
  */
 class TwoInstancesTest {
+
+    private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(2);
 
     private static final Path PAGE = Path.of("../../docs/guide/production.md");
     private static final int READY = 200;
@@ -45,27 +45,17 @@ class TwoInstancesTest {
         return Files.readString(PAGE).split("```" + language + "\n", -1)[1].split("```", -1)[0];
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        assertThat(Flux.interval(Duration.ofMillis(200))
-                        .onBackpressureDrop()
-                        .publishOn(Schedulers.boundedElastic(), 1)
-                        .take(RunningShop.LIMIT.multipliedBy(2))
-                        .any(tick -> condition.getAsBoolean())
-                        .block())
-                .as(what)
-                .isTrue();
-    }
-
     private ShopProcess start(@Nullable ShopProcess seed) throws IOException {
         ShopProcess shop = new ShopProcess(ShopApplication.class, "shop-" + started.size(), folder, seed);
         started.add(shop);
-        await(shop.name + " runs", () -> seed == null ? shop.readiness() != 0 : shop.readiness() == READY);
+        Await.until(shop.name + " runs", LIMIT, () -> seed == null ? shop.readiness() != 0 : shop.readiness() == READY);
         return shop;
     }
 
     private static void awaitImportBy(ShopProcess shop) {
-        await(
+        Await.until(
                 "the singleton has run on " + shop.name,
+                LIMIT,
                 () -> shop.get("/catalog").contains(shop.name));
     }
 
@@ -106,8 +96,9 @@ class TwoInstancesTest {
 
         ShopProcess wrong = new ShopProcess(WrongShop.class, "wrong", folder, first);
         started.add(wrong);
-        await(
+        Await.until(
                 "the reason",
+                LIMIT,
                 () -> wrong.readiness() != 0 && wrong.get("/actuator/gossip").contains("is held back"));
         assertThat(wrong.put("/flags/flag0", "false")).isFalse();
         assertThat(wrong.readiness()).isEqualTo(NOT_READY);
@@ -132,9 +123,10 @@ class TwoInstancesTest {
 
         assertThat(other.put("/flags/deployed?everywhere", "true")).isTrue();
         assertThat(fresh.view()).contains("\"deployed\":true");
-        await("the singleton has left", () -> !other.get("/catalog").contains(old.name));
+        Await.until(
+                "the singleton has left", LIMIT, () -> !other.get("/catalog").contains(old.name));
         assertThat(other.put("/prices/tea", "3.00")).isTrue();
-        await("the eviction", () -> fresh.get("/prices/tea").equals("3.00"));
+        Await.until("the eviction", LIMIT, () -> fresh.get("/prices/tea").equals("3.00"));
         return fresh;
     }
 
@@ -144,7 +136,7 @@ class TwoInstancesTest {
 
         assertThat(one.put("/flags/sale?everywhere", "true")).isFalse();
         assertThat(one.put("/prices/tea", "4.00")).isTrue();
-        both.forEach(shop -> await("it is alone", () -> shop.put("/flags/alone?everywhere", "true")));
+        both.forEach(shop -> Await.until("it is alone", LIMIT, () -> shop.put("/flags/alone?everywhere", "true")));
         assertThat(other.put("/flags/sale", "false")).isTrue();
         both.forEach(TwoInstancesTest::awaitImportBy);
         assertThat(both).allMatch(shop -> shop.readiness() == READY);
@@ -152,14 +144,15 @@ class TwoInstancesTest {
         assertThat(other.get("/prices/tea")).isEqualTo("3.00");
 
         both.forEach(shop -> shop.cable.mend());
-        await("the later write wins", () -> one.view().contains("\"sale\":false"));
-        await("the eviction", () -> other.get("/prices/tea").equals("4.00"));
+        Await.until("the later write wins", LIMIT, () -> one.view().contains("\"sale\":false"));
+        Await.until("the eviction", LIMIT, () -> other.get("/prices/tea").equals("4.00"));
     }
 
     /** Returns the instance that replaces the crashed one. */
     private ShopProcess crash(ShopProcess crashed, ShopProcess other) throws IOException {
-        await(
+        Await.until(
                 "they are one cluster",
+                LIMIT,
                 () -> crashed.put("/flags/healed?everywhere", "true")
                         && other.view().contains("healed")
                         && other.get("/catalog").equals(crashed.get("/catalog")));
@@ -167,7 +160,7 @@ class TwoInstancesTest {
 
         assertThat(other.put("/flags/crashed?everywhere", "true")).isFalse();
         assertThat(other.view()).contains("\"crashed\":true");
-        await("it is alone", () -> other.put("/flags/crashed?everywhere", "true"));
+        Await.until("it is alone", LIMIT, () -> other.put("/flags/crashed?everywhere", "true"));
         awaitImportBy(other);
         assertThat(other.readiness()).isEqualTo(READY);
         assertThat(other.put("/prices/tea", "5.00")).isTrue();
@@ -186,7 +179,7 @@ class TwoInstancesTest {
         ShopProcess first = start(null);
         assertThat(first.readiness()).isEqualTo(NOT_READY);
         ShopProcess second = start(first);
-        await("both are ready", () -> first.readiness() == READY);
+        Await.until("both are ready", LIMIT, () -> first.readiness() == READY);
 
         assertThat(second.view()).doesNotContain("sale");
         assertThat(first.get("/catalog")).contains("Green tea").containsAnyOf(first.name, second.name);
@@ -204,7 +197,7 @@ class TwoInstancesTest {
             management.endpoint.health.group.readiness.include: readinessState
             """);
         List<ShopProcess> serving = new ArrayList<>(List.of(start(null)));
-        await("the first instance is ready", () -> serving.get(0).readiness() == READY);
+        Await.until("the first instance is ready", LIMIT, () -> serving.get(0).readiness() == READY);
         serving.add(start(serving.get(0)));
         int flags = 200;
         for (int i = 0; i < flags; i++) {
@@ -216,7 +209,7 @@ class TwoInstancesTest {
             ShopProcess fresh = new ShopProcess(ShopApplication.class, "new-" + replaced, folder, serving.get(1));
             started.add(fresh);
             serving.add(fresh);
-            await("the new instance serves", () -> {
+            Await.until("the new instance serves", LIMIT, () -> {
                 List<ShopProcess> ready = serving.stream()
                         .filter(shop -> shop.readiness() == READY)
                         .toList();

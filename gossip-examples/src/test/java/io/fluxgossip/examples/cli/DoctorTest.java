@@ -1,4 +1,5 @@
 package io.fluxgossip.examples.cli;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -284,12 +285,7 @@ class DoctorTest {
     void variablesOfTheOtherCommandsApply(String variable, String cluster) throws IOException, InterruptedException {
         String key = "a key of sixteen bytes";
         nodes.add(RSocketGossip.cluster(cluster).secret(Keyring.of(key)).startNow(Duration.ofSeconds(20)));
-        ProcessBuilder doctor = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "doctor");
+        ProcessBuilder doctor = ChildJvm.of(Main.class, List.of(), "doctor");
         doctor.environment()
                 .putAll(Map.of(
                         "GOSSIP_SEEDS",

@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class MaelstromFiguresTest {
 
-    private static final long SEED = Long.getLong("gossip.seed", 1);
+    private static final long SEED = TestSeeds.one();
 
     @Test
     void theDefaultsMeetTheTargetsOf3dAnd3eAtOnce() {

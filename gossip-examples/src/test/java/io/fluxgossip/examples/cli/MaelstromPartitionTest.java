@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** A Maelstrom test with a partition: nothing that was acknowledged is lost. */
 class MaelstromPartitionTest {
 
-    private static final long SEED = Long.getLong("gossip.seed", 1);
+    private static final long SEED = TestSeeds.one();
 
     private final SplittableRandom random = new SplittableRandom(SEED);
 

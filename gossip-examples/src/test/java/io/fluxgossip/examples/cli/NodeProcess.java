@@ -1,4 +1,5 @@
 package io.fluxgossip.examples.cli;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -61,16 +62,11 @@ final class NodeProcess implements AutoCloseable {
     private static NodeProcess start(
             List<String> runner, Class<?> main, Path stderr, List<String> arguments, Consumer<String> listener)
             throws IOException {
-        List<String> command = new ArrayList<>(runner);
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1"));
-        arguments.stream().filter(argument -> argument.startsWith("-D")).forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-        arguments.stream().filter(argument -> !argument.startsWith("-D")).forEach(command::add);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(stderr.toFile());
-        builder.environment().remove("JAVA_TOOL_OPTIONS"); // the JVM would announce them on stderr
+        List<String> options = new ArrayList<>(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"));
+        arguments.stream().filter(argument -> argument.startsWith("-D")).forEach(options::add);
+        ProcessBuilder builder = ChildJvm.of(main, options).redirectError(stderr.toFile());
+        builder.command().addAll(0, runner);
+        arguments.stream().filter(argument -> !argument.startsWith("-D")).forEach(builder.command()::add);
         NodeProcess started = new NodeProcess(builder.start(), listener);
         Thread reader = new Thread(started::read, "stdout of " + arguments);
         reader.setDaemon(true);

@@ -1,4 +1,5 @@
 package io.fluxgossip.examples.cli;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -267,16 +267,9 @@ class SimulateTest {
     void anotherJvmPrintsTheSameBytes() throws IOException {
         String line = "--nodes 60 --runs 5 --loss 0.2 --latency 10ms..100ms --json";
         execute(line);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "simulate"));
-        command.addAll(List.of(line.split(" ")));
-        Process other = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        ProcessBuilder jvm = ChildJvm.of(Main.class, List.of(), "simulate");
+        jvm.command().addAll(List.of(line.split(" ")));
+        Process other = jvm.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         assertThat(new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .isEqualTo(out.toString())
                 .startsWith("{\"parameters\":");

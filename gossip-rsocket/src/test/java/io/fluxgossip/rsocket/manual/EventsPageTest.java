@@ -10,6 +10,7 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.Cluster;
@@ -63,7 +64,7 @@ class EventsPageTest {
         orders.publish(new Order("tea", 2)).block();
         // docs end
         orders(other).publish(new Order("rum", 1)).block(Cluster.LIMIT);
-        Cluster.await("both events on both nodes", () -> handled.size() == 4);
+        Await.until("both events on both nodes", () -> handled.size() == 4);
     }
 
     @Test
@@ -85,7 +86,7 @@ class EventsPageTest {
         orders.publish(new Order("own", 1)).block(Cluster.LIMIT);
         orders(other).publish(new Order("tea", 1)).block(Cluster.LIMIT);
 
-        Cluster.await("a batch", () -> !handled.isEmpty());
+        Await.until("a batch", () -> !handled.isEmpty());
         assertThat(handled).containsExactly(List.of(new Order("tea", 1)));
     }
 
@@ -102,7 +103,7 @@ class EventsPageTest {
         orders(other)
                 .publishAll(Flux.range(1, 100).map(i -> new Order("tea", i)))
                 .block(Cluster.LIMIT);
-        Cluster.await("all events", () -> handled.size() >= 100);
+        Await.until("all events", () -> handled.size() >= 100);
         assertThat(handled)
                 .map(event -> (int) ((Event.Received<?>) event).number())
                 .isEqualTo(IntStream.rangeClosed(1, 100).boxed().toList());
@@ -117,7 +118,7 @@ class EventsPageTest {
         for (int i = 0; i < 200; i++) {
             send(other.topic(state), other.topic(events), "order-" + i, new Order("tea", i));
         }
-        Cluster.await("all events", () -> handled.size() == 200);
+        Await.until("all events", () -> handled.size() == 200);
         assertThat(handled).doesNotContain("absent");
     }
 
@@ -146,7 +147,7 @@ class EventsPageTest {
             asking.publish(new Order("question", number)).block(Cluster.LIMIT);
             answering.publish(new Order("answer", number)).block(Cluster.LIMIT);
             int published = 2 * number;
-            Cluster.await("the answer", () -> handled.size() == published);
+            Await.until("the answer", () -> handled.size() == published);
         }
 
         List<String> senders = asking.replay()

@@ -1,8 +1,9 @@
 package io.fluxgossip.rsocket.wire;
+import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
@@ -17,7 +18,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,8 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks the encoded size of frames, and the heap that is allocated to write and read them. */
 @Tag("long")
 class FrameCostTest {
-
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /** Bytes that a {@code MalformedFrameException} may allocate, mostly for its stack trace. */
     private static final int ERROR_BYTES = 16 << 10;
@@ -66,7 +64,7 @@ class FrameCostTest {
     @ParameterizedTest
     @EnumSource
     void aLengthThatIsClaimedIsNotAllocated(Kind kind) {
-        Seeds.each(1_000, random -> {
+        TestSeeds.each(1_000, random -> {
             byte[] frame = HostileFrameTest.withReplacedLength(
                     Wire.bytes(kind.any(random)), random.nextLong(1 << 20, 1L << 31), random);
             assertThat(toReadOrRefuse(frame)).isLessThan(ERROR_BYTES + 16L * frame.length);
@@ -171,9 +169,7 @@ class FrameCostTest {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < runs; i++) {
             Origins ofNode = new Origins();
-            long before = THREADS.getCurrentThreadAllocatedBytes();
-            step.accept(ofNode);
-            least = Math.min(least, THREADS.getCurrentThreadAllocatedBytes() - before);
+            least = Math.min(least, Allocations.of(() -> step.accept(ofNode)));
         }
         return least;
     }

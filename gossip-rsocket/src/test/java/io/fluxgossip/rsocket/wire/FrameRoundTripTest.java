@@ -3,6 +3,7 @@ package io.fluxgossip.rsocket.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
@@ -23,7 +24,7 @@ class FrameRoundTripTest {
     @ParameterizedTest
     @EnumSource
     void frameRoundTripsWithPrecomputedSize(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             Frame frame = kind.any(random);
             ByteBuf buffer = random.nextBoolean()
                     ? new FrameWriter(frame).write(ByteBufAllocator.DEFAULT)
@@ -41,7 +42,7 @@ class FrameRoundTripTest {
     @EnumSource
     @Tag("long")
     void theGeneratedClassesReadTheSameContentAndWriteTheSameBytes(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             Frame frame = kind.any(random);
             byte[] bytes = Wire.bytes(frame);
             Proto.Envelope envelope = Proto.Envelope.parseFrom(bytes);

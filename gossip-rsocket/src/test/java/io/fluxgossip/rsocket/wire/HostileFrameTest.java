@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.wire.Frame.Refusal;
 import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
@@ -41,7 +42,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void randomBytesGiveAFrameOrATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = new byte[random.nextInt(300)];
             random.nextBytes(bytes);
             read(bytes, random);
@@ -53,7 +54,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void aFrameThatIsCutAnywhereGivesATypedError(Kind kind) {
-        Seeds.each(FRAMES / 20, random -> {
+        TestSeeds.each(FRAMES / 20, random -> {
             byte[] bytes = Wire.bytes(ofMiddleSize(kind, random));
             for (int length = 0; length < bytes.length; length++) {
                 assertThat(read(Arrays.copyOf(bytes, length), random))
@@ -67,7 +68,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void aMessageThatIsCutAnywhereGivesAFrameOrATypedError(Kind kind) {
-        Seeds.each(FRAMES / 20, random -> {
+        TestSeeds.each(FRAMES / 20, random -> {
             byte[] bytes = Wire.bytes(ofMiddleSize(kind, random));
             int header = bytes.length - contentLength(bytes);
             for (int end = header; end < bytes.length; end++) {
@@ -80,7 +81,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("slow")
     void flippedBitsGiveAFrameOrATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = Wire.bytes(kind.any(random));
             for (int i = 1 + random.nextInt(6); i > 0; i--) {
                 bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
@@ -93,7 +94,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void aLengthBeyondTheFrameGivesATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = Wire.bytes(kind.any(random));
             assertThat(read(withReplacedLength(bytes, HUGE[random.nextInt(HUGE.length)], random), random))
                     .isNull();
@@ -103,7 +104,7 @@ class HostileFrameTest {
     @ParameterizedTest
     @EnumSource
     void aLengthOneBeyondWhatIsLeftGivesATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = new byte[1 + random.nextInt(100)];
             byte[] frame = field(kind.fieldNumber, bytes);
             assertThat(read(Arrays.copyOf(frame, frame.length - 1), random)).isNull();
@@ -114,7 +115,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("slow")
     void aWrongWireTypeGivesAFrameOrATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = Wire.bytes(kind.any(random));
             var tags = FrameOffsets.of(bytes).tags();
             bytes[tags.get(random.nextInt(tags.size()))] ^= (byte) (1 + random.nextInt(7));
@@ -126,7 +127,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void messagesNestedWithoutEndGiveAFrameOrATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] bytes = {};
             for (int depth = random.nextInt(60); depth > 0; depth--) {
                 bytes = field(1 + random.nextInt(5), bytes);
@@ -139,7 +140,7 @@ class HostileFrameTest {
     @EnumSource
     @Tag("long")
     void groupsNestedWithoutEndGiveATypedError(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             byte[] groups = new byte[1 + random.nextInt(10_000)];
             Arrays.fill(groups, (byte) ((1 + random.nextInt(15)) << Tags.SHIFT | 3));
             assertThat(read(groups, random)).isNull();

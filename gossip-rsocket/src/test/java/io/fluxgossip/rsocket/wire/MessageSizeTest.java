@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.WireSize;
 import io.fluxgossip.rsocket.wire.Frame.Tell;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,7 @@ class MessageSizeTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"HELLO", "WELCOME", "REFUSAL", "CHALLENGE", "PROOF"})
     void theSizeOfAMessageIsTheLengthOfItsFrame(Kind kind) {
-        Seeds.each(1_000, random -> {
+        TestSeeds.each(1_000, random -> {
             Tell frame = (Tell) kind.any(random);
             assertThat(WireSize.bytesOf(frame.message())).isEqualTo(Wire.bytes(frame).length);
         });

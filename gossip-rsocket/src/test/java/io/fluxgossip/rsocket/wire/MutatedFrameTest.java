@@ -1,12 +1,12 @@
 package io.fluxgossip.rsocket.wire;
+import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -35,11 +35,9 @@ class MutatedFrameTest {
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-
     @Test
     void mutatedFrameGivesFrameOrTypedErrorWithBoundedAllocation() {
-        Seeds.each(FRAMES / MUTATIONS_PER_FRAME, random -> {
+        TestSeeds.each(FRAMES / MUTATIONS_PER_FRAME, random -> {
             Kind kind = any(random);
             byte[] frame = Wire.bytes(kind.any(random));
             byte[] other = Wire.bytes(any(random).any(random));
@@ -81,13 +79,13 @@ class MutatedFrameTest {
         ByteBuf buffer = Unpooled.wrappedBuffer(bytes);
         Frame frame = null;
         Origins ofNode = new Origins();
-        long before = THREADS.getCurrentThreadAllocatedBytes();
+        long before = Allocations.soFar();
         try {
             frame = FrameReader.read(buffer, ofNode);
         } catch (MalformedFrameException typed) {
             // Most mutated frames are malformed.
         }
-        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+        long allocated = Allocations.soFar() - before;
         if (frame != null) {
             HostileFrameTest.assertAgreesWithProtobuf(frame, bytes);
         }

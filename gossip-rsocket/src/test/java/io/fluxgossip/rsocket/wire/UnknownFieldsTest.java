@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message.Answer;
@@ -39,7 +40,7 @@ class UnknownFieldsTest {
     @ParameterizedTest
     @EnumSource
     void unknownFieldsAreSkippedInEveryMessage(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             Frame frame = kind.any(random);
             Message extended = extended(ReferenceEncoder.envelope(frame), random);
             assertThat(Wire.frame(extended.toByteArray())).isEqualTo(frame);
@@ -54,7 +55,7 @@ class UnknownFieldsTest {
         for (Frame frame : List.of(
                 new Tell(new Exchange(List.of(), Summary.NONE, memberUpdates)),
                 new Tell(new Answer(List.of(), false, memberUpdates)))) {
-            Seeds.each(FRAMES, random -> {
+            TestSeeds.each(FRAMES, random -> {
                 Proto.Envelope extended = (Proto.Envelope) extended(ReferenceEncoder.envelope(frame), random);
                 Proto.PiggybackedUpdates carried = extended.hasExchange()
                         ? extended.getExchange().getMemberUpdates()
@@ -100,7 +101,7 @@ class UnknownFieldsTest {
     @ParameterizedTest
     @EnumSource
     void fieldsMayComeInAnyOrder(Kind kind) {
-        Seeds.each(FRAMES, random -> {
+        TestSeeds.each(FRAMES, random -> {
             Frame frame = kind.any(random);
             assertThat(Wire.frame(shuffled(ReferenceEncoder.envelope(frame), random)))
                     .isEqualTo(frame);

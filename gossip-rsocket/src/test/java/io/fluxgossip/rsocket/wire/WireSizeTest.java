@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
@@ -14,7 +15,7 @@ class WireSizeTest {
 
     @Test
     void segmentPartsNeverExceedSizeEstimateOfCore() {
-        Seeds.each(5_000, random -> new RandomValues(random).delta().runs().forEach(WireSizeTest::check));
+        TestSeeds.each(5_000, random -> new RandomValues(random).delta().runs().forEach(WireSizeTest::check));
     }
 
     private static void check(Run run) {

@@ -8,13 +8,13 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Allocations;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.rsocket.BusyLoop;
-import io.fluxgossip.spring.AllocatedBytes;
 import io.fluxgossip.spring.Applications;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.ImmutableTag;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -202,11 +202,11 @@ class CacheManagerTest {
 
             try (LogLines log = LogLines.ofAll()) {
                 Objects.requireNonNull(here.getCache("prices")).evict("role");
-                DiscoveryTest.await("the refusal", () -> log.count("an eviction from cache 'prices' waits") > 0);
+                Await.until("the refusal", () -> log.count("an eviction from cache 'prices' waits") > 0);
             }
             ballast.leave().block(Applications.LIMIT);
 
-            DiscoveryTest.await("the eviction", () -> there.get("role") == null);
+            Await.until("the eviction", () -> there.get("role") == null);
         }
     }
 
@@ -330,8 +330,8 @@ class CacheManagerTest {
                     GossipCacheManager.overCaffeine(cluster.node("n1")).getCache("prices"));
             SimpleKey key = new SimpleKey("tea".repeat(1_000), 1);
 
-            assertThat(AllocatedBytes.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);
-            assertThat(AllocatedBytes.perRun(
+            assertThat(Allocations.perRun(() -> cache.get(key, () -> "v"))).isLessThan(200);
+            assertThat(Allocations.perRun(
                             () -> cache.retrieve(key, CompletableFuture::new).join()))
                     .isLessThan(200);
         }
@@ -365,7 +365,7 @@ class CacheManagerTest {
 
             rights.get(0).evict("user");
 
-            DiscoveryTest.await("the eviction", () -> rights.get(1).get("user") == null);
+            Await.until("the eviction", () -> rights.get(1).get("user") == null);
             assertThat(log.count("an eviction from cache 'rights' waits") > 0).isEqualTo(importers > 1);
         }
     }

@@ -3,6 +3,7 @@ package io.fluxgossip.spring.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.TestTransactions.ReactiveTransactions;
@@ -52,7 +53,7 @@ import reactor.core.scheduler.Schedulers;
 class CachesOnRealThreadsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final long SEED = Long.getLong("gossip.seed", 1);
+    private static final long SEED = TestSeeds.one();
     private static final int INSTANCES = 3;
     private static final int ROUNDS = 250;
     private static final int ROWS_PER_ROUND = 4;

@@ -3,6 +3,7 @@ package io.fluxgossip.spring.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Policy;
+import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -136,7 +137,7 @@ class CaffeineEquivalenceTest {
     @Test
     @Tag("slow")
     void randomCallsHaveTheSameResultsAndAtMostOneMoreLoadPerMissWithoutAPut() {
-        for (long seed = 0; seed < Long.getLong("gossip.seeds", 50); seed++) {
+        for (long seed : TestSeeds.from(0, Long.getLong("gossip.seeds", 50))) {
             CaffeineCacheManager springs = new CaffeineCacheManager();
             springs.setAsyncCacheMode(true);
             Users expected = new Users();

@@ -1,4 +1,5 @@
 package io.fluxgossip.spring.cloud;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.web.reactive.function.server.RouterFunctions.route;
@@ -6,11 +7,11 @@ import static org.springframework.web.reactive.function.server.ServerResponse.ok
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,7 +54,6 @@ import org.springframework.web.reactive.function.server.ServerResponse;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.client.HttpClient;
 
 /** Checks that members discover each other's web servers, and that no request is sent to one that is shutting down. */
@@ -133,16 +132,6 @@ public class DiscoveryTest {
                 .block(Applications.LIMIT));
     }
 
-    /** Waits for a condition. */
-    public static void await(String what, BooleanSupplier condition) {
-        Flux.interval(Duration.ofMillis(20))
-                .onBackpressureDrop()
-                .publishOn(Schedulers.boundedElastic(), 1)
-                .filter(tick -> condition.getAsBoolean())
-                .blockFirst(Applications.LIMIT);
-        assertThat(condition.getAsBoolean()).as(what).isTrue();
-    }
-
     @Test
     @Tag("long")
     void aRollingRestartFailsNoRequest() {
@@ -165,14 +154,9 @@ public class DiscoveryTest {
 
     private Runnable startProcess(String name) {
         try {
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx200m",
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Orders.class.getName(),
+            Process process = ChildJvm.of(
+                            Orders.class,
+                            List.of("-Xmx200m", "-XX:TieredStopAtLevel=1"),
                             "--spring.application.name=orders",
                             "--server.address=127.0.0.1",
                             "--server.port=0",
@@ -199,7 +183,7 @@ public class DiscoveryTest {
         Runnable[] stoppers = IntStream.range(0, instances)
                 .mapToObj(i -> starter.apply("orders-" + i))
                 .toArray(Runnable[]::new);
-        await("all are found", () -> found(client, "orders").size() == instances);
+        Await.until("all are found", () -> found(client, "orders").size() == instances);
         ReactiveLoadBalancer<ServiceInstance> balancer =
                 client.getBean(LoadBalancerClientFactory.class).getInstance("orders");
         AtomicInteger answered = new AtomicInteger();
@@ -227,13 +211,13 @@ public class DiscoveryTest {
                                 .onErrorComplete(),
                         AT_ONCE)
                 .subscribe();
-        await("requests are answered", () -> answered.get() > 10);
+        Await.until("requests are answered", () -> answered.get() > 10);
         for (int i = 0; i < instances; i++) {
             int port = found(client, "orders").get(i).getPort();
             stoppers[i].run();
             withdrawn.add(port);
             stoppers[i] = starter.apply("orders-" + i);
-            await("the new one is found", () -> found(client, "orders").size() == instances);
+            Await.until("the new one is found", () -> found(client, "orders").size() == instances);
         }
         load.dispose();
         assertThat(failed).isEmpty();
@@ -259,7 +243,7 @@ public class DiscoveryTest {
         ConfigurableApplicationContext shop = shopWithBilling();
         running.add(shop);
         assertThat(chosen(shop, "billing").getPort()).isEqualTo(9999);
-        await(
+        Await.until(
                 "its own service is offered by a member",
                 () -> found(shop, "shop").size() == 1);
         assertThat(chosen(shop, "shop").getInstanceId())
@@ -285,10 +269,10 @@ public class DiscoveryTest {
                 "spring.cloud.loadbalancer.configurations=zone-preference",
                 "spring.cloud.loadbalancer.zone=b");
         start("orders", "in-a", "fluxgossip.tags.zone=a");
-        await("the first is found", () -> found(client, "orders").size() == 1);
+        Await.until("the first is found", () -> found(client, "orders").size() == 1);
         assertThat(chosen(client, "orders").getInstanceId()).isEqualTo("in-a");
         ConfigurableApplicationContext near = start("orders", "in-b", "spring.cloud.loadbalancer.zone=b");
-        await(
+        Await.until(
                 "the second is chosen",
                 () -> "in-b".equals(chosen(client, "orders").getInstanceId()));
         assertThat(Stream.generate(() -> chosen(client, "orders").getInstanceId())
@@ -313,7 +297,7 @@ public class DiscoveryTest {
                 "server.ssl.key-store=classpath:none.p12",
                 "server.ssl.key-store-password=x");
         running.add(shop);
-        await("it is offered", () -> found(shop, "shop").size() == 1);
+        Await.until("it is offered", () -> found(shop, "shop").size() == 1);
         assertThat(found(shop, "shop").get(0).isSecure()).isFalse();
     }
 
@@ -365,9 +349,9 @@ public class DiscoveryTest {
         });
 
         ConfigurableApplicationContext orders = start("orders", "orders-1");
-        await("the route", () -> Objects.requireNonNull(routes.get()).contains("orders"));
+        Await.until("the route", () -> Objects.requireNonNull(routes.get()).contains("orders"));
         orders.close();
-        await(
+        Await.until(
                 "the end of the route",
                 () -> !Objects.requireNonNull(routes.get()).contains("orders"));
     }

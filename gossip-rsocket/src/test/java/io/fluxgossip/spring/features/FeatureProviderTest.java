@@ -12,10 +12,10 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Allocations;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.rsocket.RSocketGossip;
-import io.fluxgossip.spring.AllocatedBytes;
 import io.fluxgossip.spring.Applications;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -43,9 +43,9 @@ class FeatureProviderTest {
                     .setProvider(
                             "late", new GossipFeatureProvider(cluster.node("n2").topic(spec), Duration.ofMillis(1)));
             Client client = OpenFeatureAPI.getInstance().getClient("late");
-            DiscoveryTest.await("an error", () -> client.getProviderState() == ProviderState.ERROR);
+            Await.until("an error", () -> client.getProviderState() == ProviderState.ERROR);
             cluster.advance(Duration.ofSeconds(5));
-            DiscoveryTest.await("ready", () -> client.getProviderState() == ProviderState.READY);
+            Await.until("ready", () -> client.getProviderState() == ProviderState.READY);
             assertThat(client.getBooleanValue("dark-mode", false)).isTrue();
         }
     }
@@ -65,7 +65,7 @@ class FeatureProviderTest {
                     node.topic(spec).put("dark-mode", true).block(Applications.LIMIT);
                     Client client = OpenFeatureAPI.getInstance().getClient();
 
-                    DiscoveryTest.await("stale", () -> client.getProviderState() == ProviderState.STALE);
+                    Await.until("stale", () -> client.getProviderState() == ProviderState.STALE);
                     assertThat(client.getBooleanValue("dark-mode", false)).isTrue();
                     assertThat(client.getBooleanDetails("dark-mode", false).getReason())
                             .isEqualTo("STALE");
@@ -75,7 +75,7 @@ class FeatureProviderTest {
                             .startNow(Applications.LIMIT);
                     try {
                         second.topic(spec);
-                        DiscoveryTest.await("ready", () -> client.getProviderState() == ProviderState.READY);
+                        Await.until("ready", () -> client.getProviderState() == ProviderState.READY);
                     } finally {
                         second.dispose();
                     }
@@ -93,7 +93,7 @@ class FeatureProviderTest {
                     Queue<List<String>> changes = new ConcurrentLinkedQueue<>();
                     client.onProviderConfigurationChanged(event -> changes.add(event.getFlagsChanged()));
                     flags.put("dark-mode", true).block(Applications.LIMIT);
-                    DiscoveryTest.await("the provider is ready", () -> client.getBooleanValue("dark-mode", false));
+                    Await.until("the provider is ready", () -> client.getBooleanValue("dark-mode", false));
                     flags.put("limit", 5).block(Applications.LIMIT);
                     flags.put("shop", Map.of("name", "north")).block(Applications.LIMIT);
 
@@ -113,7 +113,7 @@ class FeatureProviderTest {
                             .isEqualTo(ErrorCode.TYPE_MISMATCH);
                     assertThat(client.getStringDetails("unknown", "none").getErrorCode())
                             .isEqualTo(ErrorCode.FLAG_NOT_FOUND);
-                    DiscoveryTest.await("told", () -> changes.stream().anyMatch(batch -> batch.contains("shop")));
+                    Await.until("told", () -> changes.stream().anyMatch(batch -> batch.contains("shop")));
                 });
     }
 
@@ -123,7 +123,7 @@ class FeatureProviderTest {
                 .withPropertyValues("fluxgossip.features=features")
                 .run(context -> {
                     Client client = OpenFeatureAPI.getInstance().getClient();
-                    DiscoveryTest.await(
+                    Await.until(
                             "ready",
                             () -> client.getProviderState() == ProviderState.READY
                                     && client.getStringDetails("f0", "").getErrorCode() == ErrorCode.FLAG_NOT_FOUND);
@@ -135,7 +135,7 @@ class FeatureProviderTest {
                             .putAll(Flux.range(0, 1_000).map(i -> Map.entry("f" + i, Long.MAX_VALUE - i)))
                             .block(Applications.LIMIT);
 
-                    DiscoveryTest.await(
+                    Await.until(
                             "all are reported",
                             () -> changes.stream().mapToInt(List::size).sum() == 1_000);
                     assertThat(changes).hasSizeLessThan(100);
@@ -175,8 +175,7 @@ class FeatureProviderTest {
             first.start();
 
             Client client = OpenFeatureAPI.getInstance().getClient();
-            DiscoveryTest.await(
-                    "its flag", () -> client.getStringValue("owner", "").equals("first"));
+            Await.until("its flag", () -> client.getStringValue("owner", "").equals("first"));
         });
     }
 
@@ -198,9 +197,9 @@ class FeatureProviderTest {
                                         .withStaleness(Flux.just(true, false).repeat(9)));
             }
 
-            DiscoveryTest.await("all events", () -> events.get() == 200);
+            Await.until("all events", () -> events.get() == 200);
 
-            DiscoveryTest.await(
+            Await.until(
                     "ready",
                     () -> clients.stream().allMatch(client -> client.getProviderState() == ProviderState.READY));
         }
@@ -220,7 +219,7 @@ class FeatureProviderTest {
                         .isEqualTo(value);
             }
 
-            assertThat(AllocatedBytes.perRun(() -> provider.getStringEvaluation("flag", "", context)))
+            assertThat(Allocations.perRun(() -> provider.getStringEvaluation("flag", "", context)))
                     .isLessThan(500);
         }
     }

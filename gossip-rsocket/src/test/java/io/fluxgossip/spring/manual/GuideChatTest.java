@@ -1,14 +1,13 @@
 package io.fluxgossip.spring.manual;
 
 import static io.fluxgossip.spring.Applications.LIMIT;
-import static io.fluxgossip.spring.cloud.DiscoveryTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
@@ -146,13 +145,11 @@ class GuideChatTest {
         }
 
         void expectOnline(String... users) {
-            assertThatCode(() -> await("the users", () -> online.equals(List.of(users))))
-                    .as(() -> "online are " + online)
-                    .doesNotThrowAnyException();
+            Await.until(() -> List.of(users) + " instead of " + online, LIMIT, () -> online.equals(List.of(users)));
         }
 
         void expect(List<String> all) {
-            await(all.size() + " messages", () -> texts.size() >= all.size());
+            Await.until(all.size() + " messages", () -> texts.size() >= all.size());
             assertThat(List.copyOf(texts)).isEqualTo(all);
         }
     }
@@ -314,7 +311,7 @@ class GuideChatTest {
             });
 
             ConfigurableApplicationContext instance = start(other);
-            await("the trimming", () -> !rows.containsKey("old0"));
+            Await.until("the trimming", () -> !rows.containsKey("old0"));
             instance.close();
 
             assertThat(rows.keys()).hasSize(120).contains("old20", "young0");

@@ -1,4 +1,5 @@
 package io.fluxgossip.spring.manual;
+import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,13 +7,12 @@ import dev.openfeature.sdk.Client;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cache.GossipCacheManager;
-import io.fluxgossip.spring.cloud.DiscoveryTest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,10 +91,7 @@ class GuideExampleTest {
     @Test
     void theSnippetsWorkTogetherAndOneInstanceDoesNotWaitForTheOther() throws IOException {
         String yaml = page.split("```yaml\n", -1)[1].split("```", -1)[0];
-        try (ServerSocket own = new ServerSocket(0);
-                ServerSocket other = new ServerSocket(0)) {
-            yaml = yaml.replace(":7400", ":" + own.getLocalPort()).replace(":7401", ":" + other.getLocalPort());
-        }
+        yaml = yaml.replace(":7400", ":" + FreePorts.next()).replace(":7401", ":" + FreePorts.next());
         String[] ofYaml = yaml.replace("fluxgossip:\n", "")
                 .replace("\n  ", "\nfluxgossip.")
                 .split("\n", -1);
@@ -114,7 +111,7 @@ class GuideExampleTest {
                                     .block(Applications.LIMIT));
 
                     Client features = OpenFeatureAPI.getInstance().getClient();
-                    DiscoveryTest.await("the flag", () -> features.getBooleanValue("dark-mode", false));
+                    Await.until("the flag", () -> features.getBooleanValue("dark-mode", false));
                     assertThat(features.getIntegerValue("limit", 0)).isEqualTo(5);
                     assertThat(features.getStringValue("colour", "")).isEqualTo("red");
                     assertThat(context).hasSingleBean(GossipCacheManager.class);

@@ -1,16 +1,16 @@
 package io.fluxgossip.spring.manual;
+import io.fluxgossip.fixtures.FreePorts;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,12 +62,10 @@ class GuideShopTest {
 
     private boolean isDeployed;
 
-    GuideShopTest(@TempDir Path project) throws IOException {
+    GuideShopTest(@TempDir Path project) {
         this.project = project;
         for (String port : List.of("7400", "7401", "8080", "8081")) {
-            try (ServerSocket free = new ServerSocket(0)) {
-                ports.put(port, String.valueOf(free.getLocalPort()));
-            }
+            ports.put(port, String.valueOf(FreePorts.next()));
         }
     }
 
@@ -105,7 +103,7 @@ class GuideShopTest {
         Files.writeString(file, source);
         isDeployed = false;
         if (file.startsWith(project.resolve("src/test"))) {
-            Process test = java(compile(), "test.log", List.of(GuideShopTest.class.getName()));
+            Process test = java(compile(), "test.log", GuideShopTest.class.getName());
             processes.put("test", test);
             assertThat(test.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS) && test.exitValue() == 0)
                     .as(Files.readString(project.resolve("test.log")))
@@ -148,16 +146,9 @@ class GuideShopTest {
         return classes;
     }
 
-    private Process java(Path classes, String log, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx200m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                classes + File.pathSeparator + CLASS_PATH));
-        command.addAll(arguments);
-        return new ProcessBuilder(command)
+    private Process java(Path classes, String log, String main, String... arguments) throws IOException {
+        List<String> options = List.of("-Xmx200m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        return ChildJvm.of(classes + File.pathSeparator + CLASS_PATH, main, options, arguments)
                 .directory(project.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(
@@ -178,11 +169,10 @@ class GuideShopTest {
                     java(
                             classes,
                             "shop.log",
-                            List.of(
-                                    "shop.ShopApplication",
-                                    "--server.address=127.0.0.1",
-                                    withOwnPorts("--server.port=808" + i),
-                                    withOwnPorts("--fluxgossip.bind=127.0.0.1:740" + i))));
+                            "shop.ShopApplication",
+                            "--server.address=127.0.0.1",
+                            withOwnPorts("--server.port=808" + i),
+                            withOwnPorts("--fluxgossip.bind=127.0.0.1:740" + i)));
             await(withOwnPorts("curl -s localhost:808" + i + "/actuator/health | grep -o UP"), "UP");
         }
         isDeployed = true;

@@ -1,4 +1,5 @@
 package io.fluxgossip.spring.manual;
+import io.fluxgossip.fixtures.ChildJvm;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -148,12 +149,7 @@ class SpringPagesTest {
     void customizerJoinsThroughTheServiceOfItsZone(@TempDir Path directory) throws IOException {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost shop-gossip-eu-west-1a");
         Path log = directory.resolve("log");
-        Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        JoinByZone.class.getName())
+        Process jvm = ChildJvm.of(JoinByZone.class, List.of("-Djdk.net.hosts.file=" + hosts))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

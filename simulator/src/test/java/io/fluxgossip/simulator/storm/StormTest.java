@@ -1,4 +1,6 @@
 package io.fluxgossip.simulator.storm;
+import io.fluxgossip.fixtures.ChildJvm;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +8,6 @@ import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,11 +43,7 @@ class StormTest {
     }
 
     private static String traceInAnotherJvm() throws IOException, InterruptedException {
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        StormTest.class.getName())
+        Process other = ChildJvm.of(StormTest.class, List.of())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String trace = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
