@@ -108,7 +108,7 @@ final class Collector {
 
     void onRequest(NodeId peer, ReceiptRequest message) {
         if (!quorumMembers.present().contains(message.origin())) {
-            sendResult(new Request(peer, message, null), Map.of());
+            decline(new Request(peer, message, null));
             return;
         }
         Request known = requests.get(message.origin());
@@ -121,7 +121,7 @@ final class Collector {
         if (round != null && round.result != null) {
             sendResult(request, round.result);
         } else if (isRepeated) {
-            router.answer(peer, new ReceiptAnswer(message.number(), Receipt.BEHIND, 0));
+            sendPending(request);
         }
     }
 
@@ -145,6 +145,17 @@ final class Collector {
                 request.round() == null ? new Request(request.peer(), request.message(), round) : request);
     }
 
+    /** Answers {@code BEHIND}, which here means that the round is still running. */
+    private void sendPending(Request request) {
+        router.answer(request.peer(), new ReceiptAnswer(request.message().number(), Receipt.BEHIND, 0));
+    }
+
+    /** Sends a result without the receipts of other members, so that the requester asks them itself. */
+    private void decline(Request request) {
+        sendResult(request, Map.of());
+    }
+
+    /** Answers {@code HELD}, which here means that the answer contains the result. */
     private void sendResult(Request request, Map<NodeId, Receipt> receipts) {
         long purgedMillis = topic.open.replica().gcWatermark() >> Version.COUNTER_BITS;
         boolean hasPurgedRecently = purgedMillis > context.wallMillis() - MIN_PURGED_AGE_MILLIS;

@@ -238,10 +238,8 @@ public final class RunApplier {
             context.defer(FollowUp.CLOCK);
         }
         String segment = "from " + peer + " in topic '" + topic.name() + "': " + run.range();
-        String limits = outcome.refusal() == MergeResult.Refusal.TOPIC_FULL
-                ? topic.replica().capacity().describeExceededLimits()
-                : "";
+        String limits = topic.replica().capacity().describeExceededLimits();
         context.add(new Effect.Refused(
-                segment + " was partly refused: " + outcome.refusal().reason() + limits));
+                segment + " was partly refused: " + outcome.refusal().reason(limits)));
     }
 }

@@ -34,7 +34,7 @@ public record MergeResult(
         OWN_HISTORY("it claims writes of this very node that this node never made"),
         CLOCK_AHEAD("its timestamp is further ahead of this node's clock than maxClockAhead allows"),
         ENTRY_TOO_LARGE("an entry is over maxEntryBytes, or larger than the messages that this node takes"),
-        TOPIC_FULL("there is no room within the limit of "),
+        TOPIC_FULL("there is no room within the limit of %s"),
         SAME_VERSION_TWICE("another key has the very same version");
 
         private final String reason;
@@ -43,9 +43,9 @@ public record MergeResult(
             this.reason = reason;
         }
 
-        /** Returns the explanation for a log message about the segment. */
-        public String reason() {
-            return reason;
+        /** Returns the explanation for a log message, given a description of the limits that the topic exceeds. */
+        public String reason(String limits) {
+            return reason.formatted(limits);
         }
     }
 

@@ -3,13 +3,14 @@ package io.fluxgossip.protocol.store;
 import io.fluxgossip.protocol.message.DigestRequest;
 
 /**
- * The lower half of the sum of a node's state of a topic, by which peers detect a divergence. On the wire it is an
- * {@code int} in which 0 stands for {@link #WITHHELD}.
+ * A 32-bit checksum of the versions that a node holds of a topic, by which peers detect a divergence. On the wire it is
+ * an {@code int} in which 0 stands for {@link #WITHHELD}.
  */
 public record StateSum(int wire) {
 
     /**
-     * Sent by a node that lacks a write which it has refused, usually because it is full. No sum could equal its own.
+     * Sent by a node that lacks a write which it has refused, usually because it is full. Its checksum would always
+     * differ from its peers'.
      */
     public static final StateSum WITHHELD = new StateSum(0);
 
