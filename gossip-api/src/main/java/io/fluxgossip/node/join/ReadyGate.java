@@ -139,7 +139,7 @@ public final class ReadyGate {
             if (isOpen() && !writes.delays(caller)) {
                 return write;
             }
-            return writes.inTurn(
+            return writes.pass(
                     caller, Mono.defer(() -> isOpen() ? write : opened.asMono().then(write)), this::limitWait);
         });
     }
@@ -149,11 +149,11 @@ public final class ReadyGate {
         return Mono.defer(() -> isOpen() ? writes.whenPassed() : Mono.empty());
     }
 
-    private Mono<Void> limitWait(Mono<Void> turn) {
+    private Mono<Void> limitWait(Mono<Void> wait) {
         Mono<Long> stillNotReady =
                 Mono.delay(MAX_WAIT, loop.timers()).flatMap(due -> isOpen() ? Mono.never() : Mono.just(due));
         return waitingWrites.withPermits(
-                turn.timeout(stillNotReady, Mono.error(this::notReadyError)),
+                wait.timeout(stillNotReady, Mono.error(this::notReadyError)),
                 WaitingCalls.permitsFor(0),
                 () -> isOpen() && loop.mayBlock());
     }

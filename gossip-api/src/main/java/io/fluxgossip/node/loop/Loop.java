@@ -29,18 +29,18 @@ import reactor.util.Loggers;
 /**
  * Serializes all access to the protocol core of a node, and provides the node's clock, timers and schedulers.
  *
- * <p>Invariant: one task runs "within the loop" at a time, in the order of submission; the work of the {@link
- * #background()} has an order of its own. The loop has no thread of
- * its own: see {@link SerialLoop}. Code of the application runs on {@link #delivery()}; only inline subscribers run
- * within the loop.
+ * <p>Invariant: one task runs "within the loop" at a time. The calls of one thread, and those to one topic, run in
+ * their order. Others may overtake a long queue: see {@link CallSequence}. The work of the {@link #background()} has an
+ * order of its own. The loop has no thread of its own: see {@link SerialLoop}. Code of the application runs on {@link
+ * #delivery()}; only inline subscribers run within the loop.
  *
  * <p>Work enters the loop in two ways. <i>Tasks and inputs</i> have no result, and all but those of {@link #run}
  * are skipped once the node is closed. <i>Calls</i> return a {@link Mono} of their result, and fail with a
  * {@link NodeClosedException} once the node is closed.
  *
  * <p>A <i>turn</i> is a batch of tasks that run in a row. After a turn the node does a <i>status check</i>, which
- * evaluates joining and health again, if a task of that turn has requested one. Every task does so except an
- * <i>update</i>, which only writes or transfers entries and is the hot path.
+ * evaluates joining and health again, if a task of that turn has requested one. Every task does so except a
+ * <i>transfer</i>, which only writes, sends or receives entries and is the hot path.
  */
 public final class Loop {
 
@@ -274,7 +274,7 @@ public final class Loop {
     }
 
     /**
-     * Returns the entrance for connections, their frames, timers and journals. Such work takes turns with the calls of
+     * Returns the entrance for connections, their frames, timers and journals. Such work alternates with the calls of
      * the application, instead of waiting behind all of them.
      */
     public Entrance background() {
@@ -328,12 +328,13 @@ public final class Loop {
     }
 
     /** Runs an input in the {@link #background()}, and requests no status check: it only transfers entries. */
-    public void submitUpdate(LongFunction<List<Effect>> input) {
+    public void submitTransfer(LongFunction<List<Effect>> input) {
         serialLoop.run(SerialLoop.Lane.BACKGROUND, () -> performUnlessClosed(input));
     }
 
     /**
-     * Runs an input like {@link #submitUpdate}, but before the queued tasks, so that sending goes on while writes wait.
+     * Runs an input like {@link #submitTransfer}, but before the queued tasks, so that sending goes on while writes
+     * wait.
      */
     public void submitFirst(LongFunction<List<Effect>> input) {
         serialLoop.runFirst(() -> performUnlessClosed(input));
@@ -347,7 +348,7 @@ public final class Loop {
     }
 
     /**
-     * Requests a status check after this turn, for an update that has changed more than entries.
+     * Requests a status check after this turn, for a transfer that has changed more than entries.
      */
     public void requestStatusCheck() {
         assert isWithin();
@@ -411,7 +412,7 @@ public final class Loop {
     }
 
     /**
-     * Runs a call to a topic like {@link #call}, unless it is parked when its turn comes. It requests no status check.
+     * Runs a call to a topic like {@link #call}, unless {@link ParkedCalls} makes it wait. It requests no status check.
      *
      * @param permits the share of the {@link WaitingCalls} limit that the call holds while it is queued or parked; 0
      *     for a step of work that was accepted earlier, which is never refused or delayed
@@ -546,7 +547,7 @@ public final class Loop {
     private final class ParkableCall<T> extends Call<T> {
         private final ParkedCalls.OfTopic parking;
         private final Object caller;
-        private boolean wasParked;
+        private boolean mayHaveParked;
 
         ParkableCall(
                 Callable<T> work,
@@ -567,9 +568,9 @@ public final class Loop {
 
         @Override
         public void run() {
-            wasParked = parking.mayPark();
-            if (wasParked) {
-                sink.onCancel(parking.runInTurn(caller, super::run, this::releasePermits));
+            mayHaveParked = parking.mayPark();
+            if (mayHaveParked) {
+                sink.onCancel(parking.runOrPark(caller, super::run, this::releasePermits));
             } else {
                 super.run();
             }
@@ -578,7 +579,7 @@ public final class Loop {
         /** Calls park in a simulation too, whose virtual time must see their results. */
         @Override
         public void emitElsewhere() {
-            if (wasParked) {
+            if (mayHaveParked) {
                 delivery.resultScheduler().schedule(this::emitOnce);
             } else {
                 super.emitElsewhere();

@@ -13,7 +13,8 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Delays calls, and later starts them in their order, one after the other on one thread. The gate is open unless it was
  * closed more often than opened. A call passes an open gate at once, unless earlier calls of its caller have not been
- * started yet. A caller is any object that identifies a sequence of calls, usually a thread. Safe for any thread.
+ * started yet. A caller is any object that stands for calls that keep their order, usually a thread. Safe for any
+ * thread.
  */
 public final class OrderedGate {
 
@@ -83,13 +84,13 @@ public final class OrderedGate {
     }
 
     /**
-     * Returns a call that is subscribed to when it has its turn. Its result is emitted by another task, so that a
+     * Returns a call that is subscribed to when the gate lets it pass. Its result is emitted by another task, so that a
      * caller that blocks there delays no other call.
      *
      * @param limit bounds the wait, for example in time
      */
-    public <T> Mono<T> inTurn(Object caller, Mono<T> call, UnaryOperator<Mono<Void>> limit) {
-        return limit.apply(turn(caller, () -> delays(caller))).then(call.publishOn(threads));
+    public <T> Mono<T> pass(Object caller, Mono<T> call, UnaryOperator<Mono<Void>> limit) {
+        return limit.apply(whenReleased(caller, () -> delays(caller))).then(call.publishOn(threads));
     }
 
     /** Returns whether a call waits here, or is being started. */
@@ -99,10 +100,10 @@ public final class OrderedGate {
 
     /** Completes when the gate is open, and the calls that wait at the subscription have been started. */
     public Mono<Void> whenPassed() {
-        return turn(this, () -> !isIdle);
+        return whenReleased(this, () -> !isIdle);
     }
 
-    private Mono<Void> turn(Object caller, BooleanSupplier hasToWait) {
+    private Mono<Void> whenReleased(Object caller, BooleanSupplier hasToWait) {
         return Mono.create(sink -> {
             if (tryEnqueue(sink, caller, hasToWait)) {
                 sink.onCancel(() -> cancel(sink));

@@ -1,7 +1,6 @@
 package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.protocol.store.HeapBudget;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,17 +46,19 @@ public final class ParkedCalls {
     /** Total time of the parked updates after which the calls behind them keep only the order of their threads. */
     private static final long MAX_UPDATE_MILLIS = 1_000;
 
-    /** Limit on the batches that are ahead, since the entries that are being fetched may need the whole budget. */
-    private static final long MAX_BYTES_AHEAD = Runtime.getRuntime().maxMemory() / 4;
-
     /** The parked update whose code this thread is running; null if there is none. */
     private static final ThreadLocal<@Nullable Update> RUNNING_UPDATE = new ThreadLocal<>();
 
-    /** A call in the queues of its topic and of its caller, which is a thread or an {@link Update}. */
+    /**
+     * A call in the queues of its topic and of its caller.
+     *
+     * @param caller a thread; an {@link Update}, for the calls of its function; a new object, for a call that follows
+     *     only those to its topic; or the topic itself, whose queue then serves as both, so that no slow update lets
+     *     the call overtake
+     */
     private record Parked(long number, OfTopic topic, Object caller, Consumer<Parked> resume) {}
 
     private final Loop loop;
-    private final HeapBudget budget;
 
     /** The parked calls of each topic and of each caller, oldest first. No queue is empty. */
     private final Map<Object, Set<Parked>> queues = new LinkedHashMap<>();
@@ -77,14 +77,12 @@ public final class ParkedCalls {
     private long updateMillis;
 
     // Used by other threads too
-    private final AtomicLong bytesAhead = new AtomicLong();
     private volatile boolean isAwaitingChecks;
     private volatile boolean hasParkedCalls;
     private volatile boolean hasStoppedWaiting;
 
-    public ParkedCalls(Loop loop, HeapBudget budget) {
+    public ParkedCalls(Loop loop) {
         this.loop = loop;
-        this.budget = budget;
     }
 
     /** Returns the caller among whose calls one of this thread keeps its place. */
@@ -119,7 +117,7 @@ public final class ParkedCalls {
          * @param onDropped runs instead of the call if that is cancelled first
          * @return cancels the call, from any thread
          */
-        Disposable runInTurn(Object caller, Runnable call, Runnable onDropped) {
+        Disposable runOrPark(Object caller, Runnable call, Runnable onDropped) {
             Parked parked = park(this, caller, self -> {
                 remove(self);
                 call.run();
@@ -133,39 +131,30 @@ public final class ParkedCalls {
             });
         }
 
-        /** Parks an update, and subscribes to it on a thread for results when its turn has come. */
-        public <T> Mono<T> updateInTurn(Thread thread, CallSequence ofTopic, Function<Update, Mono<T>> attempts) {
+        /** Parks an update, and subscribes to it on a thread for results when it need not wait any longer. */
+        public <T> Mono<T> parkUpdate(Thread thread, CallSequence ofTopic, Function<Update, Mono<T>> attempts) {
             Object caller = callerOf(thread);
             return Mono.using(
                     Update::new,
                     update -> Mono.<Void>create(
-                                    turn -> loop.runInSequence(ofTopic, () -> update.await(this, caller, turn)))
+                                    resumed -> loop.runInSequence(ofTopic, () -> update.await(this, caller, resumed)))
                             .publishOn(loop.delivery().resultScheduler())
                             .then(Mono.defer(() -> attempts.apply(update))),
                     Update::end);
         }
 
         /** Completes within the loop after the parked calls to this topic, unless a slow update holds them up. */
-        public Mono<Void> whenTurnComes() {
-            return turnOf(new Object());
+        public Mono<Void> afterCallsUnlessSlow() {
+            return whenResumed(new Object());
         }
 
         /** Completes after the parked calls to this topic. As their caller, the topic follows them in any case. */
-        public Mono<Void> whenCallsEnded() {
-            return Mono.defer(() -> mayPark() ? turnOf(this) : Mono.empty());
+        public Mono<Void> afterAllCalls() {
+            return Mono.defer(() -> mayPark() ? whenResumed(this) : Mono.empty());
         }
 
-        private Mono<Void> turnOf(Object caller) {
-            return Mono.create(sink -> loop.run(() -> runInTurn(caller, sink::success, () -> {})));
-        }
-
-        /** Returns whether the heap has room for another batch that a {@code putAll} submits ahead. */
-        public boolean hasRoomAhead() {
-            return bytesAhead.get() < Math.min(MAX_BYTES_AHEAD, budget.maxBytes() - budget.usedBytes());
-        }
-
-        public void addBytesAhead(long bytes) {
-            bytesAhead.addAndGet(bytes);
+        private Mono<Void> whenResumed(Object caller) {
+            return Mono.create(sink -> loop.run(() -> runOrPark(caller, sink::success, () -> {})));
         }
 
         /** Lets the calls to this topic go on. */
@@ -180,24 +169,24 @@ public final class ParkedCalls {
     public final class Update {
         private @Nullable Parked place;
 
-        /** The timer of {@link #MAX_UPDATE_MILLIS}; null until the turn has come. */
+        /** The timer of {@link #MAX_UPDATE_MILLIS}; null until the update is resumed. */
         private @Nullable Disposable limit;
 
         private long beginMillis;
         private boolean hasEnded;
 
-        private void await(OfTopic topic, Object caller, MonoSink<Void> turn) {
+        private void await(OfTopic topic, Object caller, MonoSink<Void> resumed) {
             if (!hasEnded) {
-                place = park(topic, caller, self -> begin(turn));
+                place = park(topic, caller, self -> begin(resumed));
             }
         }
 
-        private void begin(MonoSink<Void> turn) {
+        private void begin(MonoSink<Void> resumed) {
             if (limit == null) {
                 beginMillis = loop.now();
                 long leftMillis = Math.max(0, MAX_UPDATE_MILLIS - updateMillis);
                 limit = loop.schedule(() -> releaseAfter(() -> keepsOrderOfTopics = false), leftMillis);
-                turn.success();
+                resumed.success();
             }
         }
 
@@ -260,7 +249,7 @@ public final class ParkedCalls {
         }
     }
 
-    private boolean hasTurn(Parked call) {
+    private boolean mayResume(Parked call) {
         boolean followsTopic = keepsOrderOfTopics && !(call.caller instanceof Update) && !loop.isClosed();
         return !call.topic.isUnchecked()
                 && isFirstOf(call.caller, call)
@@ -276,7 +265,7 @@ public final class ParkedCalls {
     private void release() {
         assert loop.isWithin();
         for (Parked call = candidates.poll(); call != null; call = candidates.poll()) {
-            if (hasTurn(call)) {
+            if (mayResume(call)) {
                 call.resume.accept(call);
             }
         }

@@ -11,12 +11,14 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Runs tasks one at a time, in the order of submission, without a thread of its own. A thread that submits a task while
+ * Runs tasks one at a time, without a thread of its own. A thread that submits a task while
  * the loop is idle runs that task, and also the tasks that are submitted meanwhile. A thread that finds the loop busy
  * only queues its task. {@link Loop} uses it to guard the protocol core.
  *
- * <p>The order holds within each {@link Lane}. While both have tasks, they take turns, so a flood of calls does not
- * hold up the frames of peers, nor the reverse.
+ * <p>The calls of one thread, and those to one topic, run in their order. Others may overtake a long queue: see {@link
+ * CallSequence}. Background tasks keep their order, and those of {@link #runFirst} overtake all others. While both
+ * {@linkplain Lane lanes} have tasks, they alternate, so a flood of calls does not hold up the frames of peers, nor the
+ * reverse.
  *
  * <p>Invariant: exactly one thread runs tasks while {@link #pendingTasks} is above 0, and none otherwise.
  *

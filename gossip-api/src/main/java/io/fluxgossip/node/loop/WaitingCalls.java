@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
  * size. This class alone slows callers down. When no permits are free, the first of these rules applies:
  *
  * <ol>
- *   <li>A call that follows from a result takes its permits on credit. Its thread is never parked, since the delivery
+ *   <li>A call that follows from a result takes its permits on credit. Its thread never blocks, since the delivery
  *       of results is what frees permits. Other callers get none until the credit is repaid.
  *   <li>A call of a topic that has few calls waiting uses a small reserve, so only the flooded topics are refused.
  *   <li>The caller blocks if its thread may.

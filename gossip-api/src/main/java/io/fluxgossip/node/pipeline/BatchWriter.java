@@ -2,7 +2,6 @@ package io.fluxgossip.node.pipeline;
 
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.node.loop.OneTimeSignal;
-import io.fluxgossip.node.loop.ParkedCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
     private final Function<T, W> encoder;
     private final TopicWriter.Batches<W, R> batches;
     private final TopicWriter topicWriter;
-    private final ParkedCalls.OfTopic parking;
+    private final BytesAhead bytesAheadOfNode;
     private final MonoSink<Void> sink;
 
     private final Queue<W> pending = Queues.<W>get(MAX_BATCH_SIZE).get();
@@ -100,7 +99,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
             Function<T, W> encoder,
             TopicWriter.Batches<W, R> batches,
             TopicWriter topicWriter,
-            ParkedCalls.OfTopic parking,
+            BytesAhead bytesAheadOfNode,
             MonoSink<Void> sink) {
         this.window = (int) Math.max(
                 1,
@@ -108,7 +107,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
         this.encoder = encoder;
         this.batches = batches;
         this.topicWriter = topicWriter;
-        this.parking = parking;
+        this.bytesAheadOfNode = bytesAheadOfNode;
         this.sink = sink;
     }
 
@@ -224,7 +223,7 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
         return !hasCaughtUp()
                 && totalEntriesAhead < limits.maxKeys()
                 && totalBytesAhead < limits.maxBytes()
-                && parking.hasRoomAhead();
+                && bytesAheadOfNode.hasRoom();
     }
 
     private void onCaughtUp() {
@@ -261,24 +260,24 @@ final class BatchWriter<T, W, R> implements CoreSubscriber<T> {
             }
             return result;
         };
-        Mono<R> inTurn = topicWriter.callBatch(write, !hasCaughtUp());
+        Mono<R> inOrder = topicWriter.callBatch(write, !hasCaughtUp());
         if (isAhead) {
             long bytes = batch.stream().mapToLong(batches.bytes()).sum();
             long heapBytes = bytes + batch.size() * ENTRY_OVERHEAD_BYTES + BATCH_OVERHEAD_BYTES;
             totalEntriesAhead += batch.size();
             totalBytesAhead += bytes;
-            parking.addBytesAhead(heapBytes);
+            bytesAheadOfNode.add(heapBytes);
             Mono<R> early = topicWriter
                     .callBatch(() -> lastWritten == number - 1 ? write.call() : null, /* isCatchingUp= */ true)
                     .share();
-            ahead.add(new Ahead<>(early.onErrorComplete().subscribe(), early.switchIfEmpty(inTurn), heapBytes));
+            ahead.add(new Ahead<>(early.onErrorComplete().subscribe(), early.switchIfEmpty(inOrder), heapBytes));
         } else {
-            follow(inTurn);
+            follow(inOrder);
         }
     }
 
     private Ahead<R> takeAhead() {
-        parking.addBytesAhead(-ahead.element().heapBytes);
+        bytesAheadOfNode.add(-ahead.element().heapBytes);
         return ahead.remove();
     }
 

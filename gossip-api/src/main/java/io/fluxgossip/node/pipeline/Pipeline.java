@@ -69,6 +69,7 @@ public final class Pipeline implements Effect.Handler {
     private final Telemetry telemetry;
     private final CallOrder callOrder;
     private final ParkedCalls parkedCalls;
+    private final BytesAhead bytesAhead;
     private final ThrottledLog failedAnswerLog;
 
     /** Lists the topics after a name for a peer. */
@@ -100,7 +101,8 @@ public final class Pipeline implements Effect.Handler {
         this.telemetry = telemetry;
         this.callOrder = new CallOrder(loop);
         this.failedAnswerLog = new ThrottledLog(loop::now, LOG::error);
-        this.parkedCalls = new ParkedCalls(loop, heapBudget);
+        this.parkedCalls = new ParkedCalls(loop);
+        this.bytesAhead = new BytesAhead(heapBudget);
     }
 
     /** Performs the effects of all inputs from here on, and passes the reports among them to the listener. */
@@ -125,7 +127,8 @@ public final class Pipeline implements Effect.Handler {
             boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier) {
         ParkedCalls.OfTopic parking = parkedCalls.new OfTopic(mayBeHeldBack);
-        return new TopicWriter(loop, core, telemetry, callOrder, parking, topic, readiness, refusals, journalBarrier);
+        return new TopicWriter(
+                loop, core, telemetry, callOrder, parking, bytesAhead, topic, readiness, refusals, journalBarrier);
     }
 
     /** Lets the writes of a strict node go on without the checks of their topics, because the node is ending. */
@@ -159,7 +162,7 @@ public final class Pipeline implements Effect.Handler {
          */
         @Override
         public void receive(Message.Notice notice, Runnable onDequeued) {
-            loop.submitUpdate(now -> {
+            loop.submitTransfer(now -> {
                 session.recordMessageReceived(now);
                 onDequeued.run();
                 boolean mayChangeStatus = !(notice instanceof Message.Push);
@@ -224,7 +227,7 @@ public final class Pipeline implements Effect.Handler {
         @Override
         public void receiving() {
             if (session.recordPartReceived(loop.now())) {
-                loop.submitUpdate(now -> session.isCurrent() ? core.receiving(now, session.peer()) : List.of());
+                loop.submitTransfer(now -> session.isCurrent() ? core.receiving(now, session.peer()) : List.of());
             }
         }
     }

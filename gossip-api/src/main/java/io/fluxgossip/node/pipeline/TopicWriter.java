@@ -85,6 +85,7 @@ public final class TopicWriter {
     private final RefusedWrites refusals;
     private final ParkedCalls.OfTopic parking;
     private final CallOrder order;
+    private final BytesAhead bytesAhead;
     private final CallSequence sequence = new CallSequence();
 
     /** Delays calls until the topic has been read from its journal. */
@@ -128,6 +129,7 @@ public final class TopicWriter {
             Telemetry telemetry,
             CallOrder order,
             ParkedCalls.OfTopic parking,
+            BytesAhead bytesAhead,
             String topic,
             ReadyGate readiness,
             RefusedWrites refusals,
@@ -145,6 +147,7 @@ public final class TopicWriter {
         this.refusals = refusals;
         this.parking = parking;
         this.order = order;
+        this.bytesAhead = bytesAhead;
         this.opening = new OrderedGate(loop.delivery(), () -> {});
     }
 
@@ -153,11 +156,11 @@ public final class TopicWriter {
         return write(Thread.currentThread(), pending);
     }
 
-    /** Applies a write to which another thread may have subscribed, in the order of the writes of that caller. */
-    public Mono<Version> write(Thread caller, PendingWrite pending) {
+    /** Applies a write to which another thread may have subscribed, in the order of the writes of that thread. */
+    public Mono<Version> write(Thread thread, PendingWrite pending) {
         int permits = WaitingCalls.permitsFor(pending.payloadBytes());
-        Mono<Version> write = awaitJournal(submit(caller, () -> apply(pending), permits), permits);
-        return observe(pending.value() == null ? REMOVE : PUT, inTurn(caller, pending.key(), permits, write));
+        Mono<Version> write = awaitJournal(submit(thread, () -> apply(pending), permits), permits);
+        return observe(pending.value() == null ? REMOVE : PUT, accept(thread, pending.key(), permits, write));
     }
 
     /**
@@ -167,56 +170,63 @@ public final class TopicWriter {
      * @param bytes size of the key and value, which is charged to the limit on waiting calls
      */
     public Mono<Version> write(Bytes key, Supplier<@Nullable PendingWrite> pending, int bytes) {
-        Thread caller = Thread.currentThread();
-        return inTurn(
-                caller,
+        Thread thread = Thread.currentThread();
+        return accept(
+                thread,
                 key,
                 WaitingCalls.permitsFor(bytes),
-                attempt(caller, new Attempt(/* isRemoval= */ false, bytes, pending), () -> {}));
+                attempt(thread, new Attempt(/* isRemoval= */ false, bytes, pending), () -> {}));
     }
 
     /**
      * Reads a key, and writes what a function makes of it. Both steps are repeated after each {@link
      * WriteConflictException}.
      *
+     * <p>Later calls must not overtake a repetition, and there are two ways to hold them up. Usually only those of this
+     * thread to this key wait, in front of the loop, and the function runs at once ({@link #queuedUpdate}). That does
+     * not suffice while a check is awaited: the function would read the key before the parked writes are applied, and
+     * parked calls of other threads keep their order too. The update then takes a place among them, and its function
+     * runs when that place is reached ({@link #parkedUpdate}). That costs a change of threads, so it is not the only
+     * way.
+     *
      * @param change runs outside the loop; returns null if there is nothing to write
      */
     public Mono<Version> update(
-            Thread caller, Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change) {
-        Retry afterConflict = Retry.max(MAX_RETRIES)
-                .filter(WriteConflictException.class::isInstance)
-                .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure());
-        CallOrder.Caller author = CallOrder.Caller.of(caller, topic, key);
+            Thread thread, Bytes key, Store store, Function<@Nullable Entry, @Nullable Attempt> change) {
+        CallOrder.Subject subject = CallOrder.Subject.of(thread, topic, key);
         Function<@Nullable Entry, @Nullable Attempt> changeApart =
-                read -> order.<@Nullable Attempt>runApart(author, () -> change.apply(read));
-        Function<Runnable, Mono<Version>> once = onApplied -> updateOnce(caller, key, store, changeApart, onApplied);
+                read -> order.<@Nullable Attempt>runApart(subject, () -> change.apply(read));
+        Function<Runnable, Mono<Version>> once = onApplied -> updateOnce(thread, key, store, changeApart, onApplied);
         int permits = WaitingCalls.permitsFor(key.size());
-        if (!parking.mayAwaitCheck()) {
-            return inTurn(
-                    caller,
-                    key,
-                    permits,
-                    order.update(
-                            author,
-                            onApplied -> Mono.defer(() -> once.apply(onApplied)).retryWhen(afterConflict)));
-        }
-        Mono<Version> parked = parking.updateInTurn(
-                caller,
-                sequence,
-                update -> Mono.defer(() -> update.run(() -> once.apply(update::end)))
-                        .retryWhen(afterConflict));
-        return inTurn(
-                caller,
+        return accept(
+                thread,
                 key,
                 permits,
-                whenLoaded(callsAwaitingLoop.withPermits(parked, permits, loop::mayBlock), permits));
+                parking.mayAwaitCheck() ? parkedUpdate(thread, once, permits) : queuedUpdate(subject, once));
+    }
+
+    private Mono<Version> queuedUpdate(CallOrder.Subject subject, Function<Runnable, Mono<Version>> once) {
+        return order.update(subject, onApplied -> repeatAfterConflict(() -> once.apply(onApplied)));
+    }
+
+    private Mono<Version> parkedUpdate(Thread thread, Function<Runnable, Mono<Version>> once, int permits) {
+        Mono<Version> parked = parking.parkUpdate(
+                thread, sequence, update -> repeatAfterConflict(() -> update.run(() -> once.apply(update::end))));
+        return whenLoaded(callsAwaitingLoop.withPermits(parked, permits, loop::mayBlock), permits);
+    }
+
+    private static Mono<Version> repeatAfterConflict(Supplier<Mono<Version>> attempt) {
+        return Mono.defer(attempt)
+                .retryWhen(Retry.max(MAX_RETRIES)
+                        .filter(WriteConflictException.class::isInstance)
+                        .onRetryExhaustedThrow((spec, lastRetry) -> lastRetry.failure()));
     }
 
     /**
-     * A function that writes nothing, or throws, may have missed a queued write of its caller. That is a conflict too.
+     * A function that writes nothing, or throws, may have missed a queued write of its thread. That is a conflict too.
      */
     private Mono<Version> updateOnce(
-            Thread caller,
+            Thread thread,
             Bytes key,
             Store store,
             Function<@Nullable Entry, @Nullable Attempt> change,
@@ -227,7 +237,7 @@ public final class TopicWriter {
         try {
             Attempt attempt = change.apply(read);
             if (attempt != null) {
-                return attempt(caller, attempt, onApplied);
+                return attempt(thread, attempt, onApplied);
             }
         } catch (RuntimeException failure) {
             withoutWrite = Mono.error(failure);
@@ -236,7 +246,7 @@ public final class TopicWriter {
             requireUnchanged(read, store.get(key));
             return true;
         };
-        return mayMissWrites ? submit(caller, check, 1).then(withoutWrite) : withoutWrite;
+        return mayMissWrites ? submit(thread, check, 1).then(withoutWrite) : withoutWrite;
     }
 
     /** Throws a {@link WriteConflictException} if the entry of a key is no longer the one that an update has read. */
@@ -246,7 +256,7 @@ public final class TopicWriter {
         }
     }
 
-    private Mono<Version> attempt(Thread caller, Attempt attempt, Runnable onApplied) {
+    private Mono<Version> attempt(Thread thread, Attempt attempt, Runnable onApplied) {
         Callable<Optional<Version>> input = () -> {
             Optional<Version> version = Optional.ofNullable(attempt.write.get()).map(this::apply);
             onApplied.run();
@@ -255,7 +265,7 @@ public final class TopicWriter {
         int permits = WaitingCalls.permitsFor(attempt.bytes);
         return observe(
                 attempt.isRemoval ? REMOVE : PUT,
-                awaitJournal(submit(caller, input, permits), permits).flatMap(Mono::justOrEmpty));
+                awaitJournal(submit(thread, input, permits), permits).flatMap(Mono::justOrEmpty));
     }
 
     /** Writes the elements of a publisher. Fails at the first write that is refused; earlier ones stay. */
@@ -283,7 +293,7 @@ public final class TopicWriter {
     public <T, W, R> Mono<Void> callAll(
             Publisher<? extends T> elements, Function<T, W> encoder, Batches<W, R> batches) {
         return Mono.create(sink -> {
-            var writer = new BatchWriter<>(encoder, batches, this, parking, sink);
+            var writer = new BatchWriter<>(encoder, batches, this, bytesAhead, sink);
             elements.subscribe(writer);
             loop.advanceVirtualTimeUntil(writer::hasCaughtUp, MAX_VIRTUAL_WAIT);
         });
@@ -309,8 +319,10 @@ public final class TopicWriter {
     /** Submits a batch. It needs no permits of {@link WaitingCalls}, since its {@link BatchWriter} has a bound. */
     <T> Mono<T> callBatch(Callable<T> input, boolean isCatchingUp) {
         return Mono.defer(() -> {
-            Thread caller = Thread.currentThread();
-            return isClosed() && !isCatchingUp ? closedError() : inOrder(caller, null, 0, submit(caller, input, 0));
+            Thread thread = Thread.currentThread();
+            return isClosed() && !isCatchingUp
+                    ? closedError()
+                    : afterEarlierCalls(thread, null, 0, submit(thread, input, 0));
         });
     }
 
@@ -335,18 +347,18 @@ public final class TopicWriter {
     /** Runs a call that also follows a queued update of its thread to this key; null if it is about no single key. */
     public <T> Mono<T> call(@Nullable Bytes key, Callable<T> input, int permits) {
         return Mono.defer(() -> {
-            Thread caller = Thread.currentThread();
-            return inTurn(caller, key, permits, submit(caller, input, permits));
+            Thread thread = Thread.currentThread();
+            return accept(thread, key, permits, submit(thread, input, permits));
         });
     }
 
-    /** Accepts a call unless the topic is being closed, and has it wait for its turn. */
-    private <T> Mono<T> inTurn(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
+    /** Accepts a call unless the topic is being closed, and has it wait for the earlier ones. */
+    private <T> Mono<T> accept(Thread thread, @Nullable Bytes key, int permits, Mono<T> call) {
         if (isClosed()) {
             return closedError();
         }
-        Mono<T> inOrder = inOrder(caller, key, permits, call);
-        if (!loop.isVirtualTimePaused() || !mayDelay(caller)) {
+        Mono<T> inOrder = afterEarlierCalls(thread, key, permits, call);
+        if (!loop.isVirtualTimePaused() || !mayDelay(thread)) {
             return inOrder;
         }
         AtomicBoolean hasEnded = new AtomicBoolean();
@@ -355,17 +367,17 @@ public final class TopicWriter {
                 () -> loop.advanceVirtualTimeUntil(hasEnded::get, MAX_VIRTUAL_WAIT));
     }
 
-    private <T> Mono<T> inOrder(Thread caller, @Nullable Bytes key, int permits, Mono<T> call) {
+    private <T> Mono<T> afterEarlierCalls(Thread thread, @Nullable Bytes key, int permits, Mono<T> call) {
         if (parking.isUnchecked()) {
             readiness.queryMembersUnlessOpen();
         }
         return order.isIdle()
                 ? call
-                : order.inTurn(CallOrder.Caller.of(caller, topic, key), callsAwaitingLoop, permits, call);
+                : order.afterQueuedUpdates(CallOrder.Subject.of(thread, topic, key), callsAwaitingLoop, permits, call);
     }
 
-    private boolean mayDelay(Thread caller) {
-        return parking.mayPark() || order.delays(CallOrder.Caller.of(caller, topic, null));
+    private boolean mayDelay(Thread thread) {
+        return parking.mayPark() || order.delays(CallOrder.Subject.of(thread, topic, null));
     }
 
     private <T> Mono<T> closedError() {
@@ -373,16 +385,16 @@ public final class TopicWriter {
                 loop.isClosed() ? new NodeClosedException(loop.id().toString()) : new TopicClosedException(topic));
     }
 
-    private <T> Mono<T> submit(Thread caller, Callable<T> input, int permits) {
+    private <T> Mono<T> submit(Thread thread, Callable<T> input, int permits) {
         return whenLoaded(
-                loop.callOrPark(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits, parking, caller),
+                loop.callOrPark(() -> callIfWritable(input), sequence, callsAwaitingLoop, permits, parking, thread),
                 permits);
     }
 
     private <T> Mono<T> whenLoaded(Mono<T> call, int permits) {
         return opening.isIdle()
                 ? call
-                : opening.inTurn(this, call, turn -> callsAwaitingOpening.withPermits(turn, permits, loop::mayBlock));
+                : opening.pass(this, call, wait -> callsAwaitingOpening.withPermits(wait, permits, loop::mayBlock));
     }
 
     private <T> T callIfWritable(Callable<T> input) throws Exception {
@@ -461,7 +473,7 @@ public final class TopicWriter {
                 .whenWritesStarted()
                 .then(order.whenPassed(topic))
                 .then(whenOpeningPassed())
-                .then(parking.whenCallsEnded())
+                .then(parking.afterAllCalls())
                 .and(Flux.fromIterable(catchUps).concatMap(OneTimeSignal::asMono))
                 .or(Mono.delay(MAX_WAIT_AT_END, loop.timers()).then());
     }
@@ -472,7 +484,7 @@ public final class TopicWriter {
 
     /** Completes within the loop after the calls to this topic that wait for its check, or for another topic's. */
     public Mono<Void> whenParkedCallsApplied() {
-        return whenOpeningPassed().then(parking.whenTurnComes());
+        return whenOpeningPassed().then(parking.afterCallsUnlessSlow());
     }
 
     /**
@@ -485,7 +497,7 @@ public final class TopicWriter {
         return readiness
                 .whenWritesStarted()
                 .then(Mono.fromRunnable(this::beginClosing))
-                .then(Mono.defer(() -> parking.mayPark() ? parking.whenTurnComes() : Mono.empty()))
+                .then(Mono.defer(() -> parking.mayPark() ? parking.afterCallsUnlessSlow() : Mono.empty()))
                 .then(whenCallsSubmitted())
                 .doOnTerminate(() -> loop.run(this::onClosed));
     }

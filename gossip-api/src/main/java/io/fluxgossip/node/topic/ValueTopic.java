@@ -71,7 +71,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
     public Mono<Version> put(K key, V value, Put options) {
         PutParts parts = Access.parts(options, PutParts.class);
         Function<Thread, Mono<Version>> write =
-                caller -> topicWriter.write(caller, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
+                thread -> topicWriter.write(thread, codec.encodeWrite(key, value, parts.lease(), parts.condition()));
         Mono<Version> applied =
                 parts.condition() == null ? Mono.defer(() -> write.apply(Thread.currentThread())) : whenReady(write);
         Ack ack = parts.heldBy();
@@ -109,7 +109,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
     public Mono<V> putIfAbsent(K key, V value) {
         return Mono.defer(() -> {
             Absence absence = new Absence();
-            return whenReady(caller -> topicWriter.write(caller, codec.encodeWrite(key, value, null, absence)))
+            return whenReady(thread -> topicWriter.write(thread, codec.encodeWrite(key, value, null, absence)))
                     .then(Mono.<V>empty())
                     .onErrorResume(
                             WriteConflictException.class,
@@ -136,17 +136,17 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     @Override
     public Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change) {
-        return whenReady(caller -> {
+        return whenReady(thread -> {
             Bytes encoded = codec.encodeKey(key);
-            return topicWriter.update(caller, encoded, replica, held -> attempt(encoded, held, change));
+            return topicWriter.update(thread, encoded, replica, held -> attempt(encoded, held, change));
         });
     }
 
     /** Creates a write when the topic is ready. The function receives the thread that has subscribed. */
     private Mono<Version> whenReady(Function<Thread, Mono<Version>> write) {
         return Mono.defer(() -> {
-            Thread caller = Thread.currentThread();
-            return readyGate().runWhenOpen(Mono.defer(() -> write.apply(caller)));
+            Thread thread = Thread.currentThread();
+            return readyGate().runWhenOpen(Mono.defer(() -> write.apply(thread)));
         });
     }
 
@@ -198,7 +198,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
         Predicate<@Nullable Entry> condition =
                 entry -> entry != null && entry.version().equals(expected);
         return whenReady(
-                caller -> topicWriter.write(caller, new PendingWrite(codec.encodeKey(key), null, null, condition)));
+                thread -> topicWriter.write(thread, new PendingWrite(codec.encodeKey(key), null, null, condition)));
     }
 
     @Override
