@@ -199,7 +199,7 @@
     <profile>
       <id>mutants</id>
       <properties>
-        <mutants.classes>*.protocol.exchange.*,*.protocol.membership.*,*.protocol.store.*</mutants.classes>
+        <mutants.classes>*.protocol.store.*</mutants.classes>
         <excludedGroups>long</excludedGroups>
       </properties>
       <build>

@@ -46,5 +46,8 @@ jobs:
             21
             17
           cache: maven
+      # promtool evaluates the alerts.
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus
       # All stages run each night and on request.
       - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}

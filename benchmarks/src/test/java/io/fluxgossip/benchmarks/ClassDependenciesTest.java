@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * Rules for the classes of all modules on which the benchmarks depend: no dependency cycles across packages, no shared
  * mutable fields.
  */
-@ArchTag("long")
+@ArchTag("slow")
 @AnalyzeClasses(
         packages = "io.fluxgossip",
         importOptions = {ImportOption.DoNotIncludeTests.class})

@@ -104,6 +104,7 @@ final class RunReleasedTests {
                     .map(file -> tests.relativize(file).toString())
                     .map(name ->
                             name.substring(0, name.length() - ".class".length()).replace(File.separatorChar, '.'))
+                    .filter(name -> !name.contains(".manual.")) // They describe the manual of the baseline.
                     .sorted()
                     .toList();
         }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -16,8 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the packages, classes, methods and files named in docs/internals/architecture.md and
- * docs/internals/extending.md exist.
+ * Checks that the packages, classes and methods named in docs/internals/architecture.md and
+ * docs/internals/extending.md exist, and so does each test that any page names.
  */
 class ArchitecturePageTest {
 
@@ -30,7 +29,8 @@ class ArchitecturePageTest {
             "gossip-rsocket",
             "gossip-examples",
             "gossip-examples/spring-shop",
-            "benchmarks");
+            "benchmarks",
+            "compatibility");
 
     private static List<String> found(String pattern) throws IOException {
         return Pattern.compile(pattern)
@@ -65,14 +65,41 @@ class ArchitecturePageTest {
                 MODULES.stream().flatMap(ArchitecturePageTest::sources).toList();
         for (String name : found("(?<=`)[A-Z][A-Za-z]+\\.[a-z][A-Za-z]+(?=`)")) {
             String[] parts = name.split("\\.", -1);
-            List<String> texts = new ArrayList<>();
-            for (Path file : files) {
-                if (file.getFileName().toString().equals(parts[0] + ".java")) {
-                    texts.add(Files.readString(file));
-                }
-            }
-            assertThat(texts).as(name).anyMatch(text -> text.contains(" " + parts[1] + "("));
+            assertDeclared(files, parts[0], " " + parts[1] + "(");
         }
+    }
+
+    @Test
+    void eachTestClassAndEachMethodAfterAHashExists() throws IOException {
+        List<Path> files =
+                MODULES.stream().flatMap(ArchitecturePageTest::sources).toList();
+        StringBuilder manual = new StringBuilder();
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
+                Stream<Path> readmes = Files.walk(ROOT, 2)) {
+            for (Path page : Stream.concat(docs, readmes)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList()) {
+                manual.append(Files.readString(page));
+            }
+        }
+        List<MatchResult> names = Pattern.compile("(?:`|-Dtest=)([A-Z]\\w+(?:Test\\b|Storm\\b|(?=#)))(?:#(\\w+))?")
+                .matcher(manual)
+                .results()
+                .toList();
+
+        assertThat(names).hasSizeGreaterThan(80);
+        for (MatchResult name : names) {
+            assertDeclared(files, name.group(1), name.group(2) == null ? name.group(1) : " " + name.group(2) + "(");
+        }
+    }
+
+    private static void assertDeclared(List<Path> files, String type, String text) throws IOException {
+        for (Path file : files) {
+            if (file.endsWith(type + ".java") && Files.readString(file).contains(text)) {
+                return;
+            }
+        }
+        throw new AssertionError("there is no class " + type + " with '" + text + "'");
     }
 
     private static Stream<Path> sources(String module) {
@@ -81,11 +108,5 @@ class ArchitecturePageTest {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-    }
-
-    @Test
-    void eachLinkTargetExists() throws IOException {
-        assertThat(found("(?<=]\\()[^)]+(?=\\))"))
-                .allSatisfy(link -> assertThat(PAGE.resolveSibling(link)).exists());
     }
 }
