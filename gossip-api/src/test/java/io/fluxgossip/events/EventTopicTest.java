@@ -1,7 +1,6 @@
 package io.fluxgossip.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
@@ -13,15 +12,17 @@ import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.To;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.WriteRefusedException;
-import io.fluxgossip.storm.EventStorm;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 
 /** Tests event topics through the public API. */
 class EventTopicTest {
@@ -201,10 +202,41 @@ class EventTopicTest {
         }
     }
 
-    /** In this storm a full topic drops new events, while the joining node holds an older one of another sender. */
+    /** A full member drops new events, while the node that it passes them to holds an older one of another sender. */
     @Test
     void eventsThatAreDroppedBehindReceivedOnesAreCountedBeforeTheTopicIsReady() {
-        assertThatCode(() -> new EventStorm().accept(7541056927096L)).doesNotThrowAnyException();
+        EventSpec<String> spec = TopicSpec.events("e", Codec.utf8()).keep(Duration.ofMinutes(5));
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1, node -> node.detection(Detection.patient()))) {
+            EventTopic<String> sender = cluster.node("n1").topic(spec);
+            cluster.node("n2").topic(spec.maxBytes(5_000)).publish("old").block();
+            sender.publish("old too").block();
+            cluster.node("n3").topic(spec);
+            cluster.advance(Duration.ofSeconds(30));
+            cluster.pause("n3", Duration.ofMinutes(1)); // The receiver is not ready without its answer.
+            EventTopic<String> receiver = cluster.node("n4").topic(spec);
+            CompletableFuture<?> ready = receiver.ready().toFuture();
+            List<Event<String>> seen = new ArrayList<>();
+            receiver.events().subscribe(seen::add);
+            cluster.advance(Duration.ofMillis(200));
+
+            cluster.cutSilently(List.of("n4"), List.of("n1", "n2"));
+            for (int batch = 0; batch < 5; batch++) {
+                sender.publishAll(Flux.range(0, 10).map(number -> "x".repeat(500)))
+                        .block();
+                cluster.advance(Duration.ofMillis(200));
+            }
+            cluster.crash("n1");
+            cluster.heal();
+            cluster.runUntil(() -> receiver.size() > 2);
+            assertThat(ready).isNotDone();
+            cluster.advance(Duration.ofSeconds(30));
+
+            assertThat(seen).hasAtLeastOneElementOfType(Event.Missed.class);
+            assertThat(seen.stream()
+                            .mapToLong(event -> event instanceof Event.Missed<String> missed ? missed.count() : 1)
+                            .sum())
+                    .isEqualTo(50);
+        }
     }
 
     @Test
