@@ -98,16 +98,16 @@ class HeapBudgetTest {
     /** The last write that a node accepts can exceed a limit by 301 bytes, and by 441 in a set. */
     @ParameterizedTest
     @CsvSource({
-        "VALUE, 1301, 1, 123301",
-        "VALUE, 1302, 1, 121999",
-        "VALUE, 1000, 5, 122301",
-        "REGISTER_CELL, 1000, 1, 123441"
+        "VALUE, 1301, 1, 124301",
+        "VALUE, 1302, 1, 122999",
+        "VALUE, 1000, 5, 123301",
+        "REGISTER_CELL, 1000, 1, 124441"
     })
     void receivedEntriesFitAsIfSmallTopicsCameLast(Kind kind, int bytesOfEach, int others, long room) {
         IntStream.range(0, others).forEach(topic -> using(Kind.VALUE, bytesOfEach));
         using(Kind.VALUE, 500).close();
 
-        assertRoomFor(room, using(kind, 1_000)::fitsInSomeOrder);
+        assertRoomFor(room, budget.openAccount(kind)::fitsInSomeOrder);
     }
 
     @ParameterizedTest
