@@ -1,4 +1,4 @@
-/** Tests that compare this build with a baseline. */
+/** Tests of the built jars, alone and against the baselines. */
 @NullMarked
 package io.fluxgossip.compatibility;
 
