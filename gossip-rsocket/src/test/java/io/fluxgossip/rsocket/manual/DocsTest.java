@@ -33,7 +33,7 @@ class DocsTest {
     @Test
     void theRecipesInTheDocumentationAreCodeThatCompiles() throws IOException {
         List<String> shown = new ArrayList<>();
-        for (String page : List.of("security", "durability", "merging-topics", "streams")) {
+        for (String page : List.of("security", "deployment", "durability", "merging-topics", "streams")) {
             shown.addAll(blocks(Files.readString(ROOT.resolve("docs/reference/" + page + ".md"))));
         }
         List<String> recipes = new ArrayList<>(regions("TlsRecipes", "docs"));

@@ -1,6 +1,5 @@
 package io.fluxgossip.rsocket.manual;
 
-import io.fluxgossip.Seeds;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.tls.Tls;
@@ -22,12 +21,8 @@ final class TlsRecipes {
     static RSocketGossip kubernetes(String pod) {
         // docs begin
         Path secret = Path.of("/etc/shop-tls");
-        String host = pod + ".shop.default.svc.cluster.local";
         RSocketGossip node = RSocketGossip.cluster("shop")
-                .name(host)
-                .bind("0.0.0.0", 7400)
-                .advertise(host, 7400)
-                .seeds(Seeds.dns("shop.default.svc.cluster.local", 7400))
+                .name(pod + ".shop")
                 .tls(Tls.pem(secret.resolve("tls.crt"), secret.resolve("tls.key"), secret.resolve("ca.crt")));
         // docs end
         return node;
