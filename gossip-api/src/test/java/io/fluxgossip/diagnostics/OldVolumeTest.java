@@ -1,11 +1,11 @@
 package io.fluxgossip.diagnostics;
-import io.fluxgossip.fixtures.ForwardingJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.ForwardingJournal;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.storage.Storage;

@@ -1,5 +1,4 @@
 package io.fluxgossip.limits;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;

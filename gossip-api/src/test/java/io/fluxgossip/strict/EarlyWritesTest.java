@@ -1,5 +1,4 @@
 package io.fluxgossip.strict;
-import io.fluxgossip.fixtures.Await;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -20,6 +19,7 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.NotReadyException;
@@ -590,8 +590,9 @@ class EarlyWritesTest {
             IntStream.range(0, 10_000)
                     .forEach(i -> sums.update("k", old -> (long) runs.incrementAndGet())
                             .subscribe());
-            CompletableFuture<Long> seenByLater =
-                    topic.put("done", "v").mapNotNull(version -> sums.get("k")).toFuture();
+            CompletableFuture<Long> seenByLater = topic.put("done", "v")
+                    .flatMap(version -> Mono.justOrEmpty(sums.get("k")))
+                    .toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 

@@ -1,5 +1,4 @@
 package io.fluxgossip.topics;
-import io.fluxgossip.fixtures.ForwardingJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.ForwardingJournal;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.StorageException;

@@ -147,7 +147,7 @@ class TrackTest {
                 cluster.add("durable", spec -> spec.storage(disk)).topic(SPEC.durable(Fsync.eachWrite()));
         disk.latency("durable", ofSeconds(5), cluster.scheduler());
 
-        track(durable, "v");
+        assertThat(track(durable, "v")).isNotDone();
 
         during.assertSubscribers(1);
     }

@@ -1,9 +1,9 @@
 package io.fluxgossip.examples;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.model.Address;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.fluxgossip.mvstore;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;

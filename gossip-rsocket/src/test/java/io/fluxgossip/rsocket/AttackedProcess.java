@@ -1,6 +1,6 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.ChildJvm;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.model.Address;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;

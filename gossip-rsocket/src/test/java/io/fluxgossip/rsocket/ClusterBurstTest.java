@@ -1,5 +1,4 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.LogLines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -11,6 +10,7 @@ import io.fluxgossip.MemberEvent;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.OverloadedException;
 import io.fluxgossip.model.Version;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,8 +1,8 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.LogLines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.LogLines;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

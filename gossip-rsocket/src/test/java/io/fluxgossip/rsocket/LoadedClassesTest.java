@@ -1,12 +1,12 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.ChildJvm;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

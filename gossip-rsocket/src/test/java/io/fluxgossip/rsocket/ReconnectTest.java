@@ -1,5 +1,4 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,5 +1,4 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Hello;

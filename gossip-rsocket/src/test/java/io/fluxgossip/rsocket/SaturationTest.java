@@ -1,10 +1,10 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,11 +1,10 @@
 package io.fluxgossip.rsocket;
-import io.fluxgossip.fixtures.ChildJvm;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

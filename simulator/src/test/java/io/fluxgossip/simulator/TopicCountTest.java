@@ -1,8 +1,8 @@
 package io.fluxgossip.simulator;
-import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;

@@ -1,5 +1,4 @@
 package io.fluxgossip.benchmarks.storm;
-import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.benchmarks.jvm.AwaitedStorage;
 import io.fluxgossip.benchmarks.jvm.RetainedHeap;
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.protocol.message.Message;

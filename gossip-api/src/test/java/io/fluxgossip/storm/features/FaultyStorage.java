@@ -1,6 +1,6 @@
 package io.fluxgossip.storm.features;
-import io.fluxgossip.fixtures.ForwardingJournal;
 
+import io.fluxgossip.fixtures.ForwardingJournal;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.storage.Storage;

@@ -1,10 +1,10 @@
 package io.fluxgossip.examples.cli;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

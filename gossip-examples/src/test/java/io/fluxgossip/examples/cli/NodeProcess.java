@@ -1,6 +1,6 @@
 package io.fluxgossip.examples.cli;
-import io.fluxgossip.fixtures.ChildJvm;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.fluxgossip.examples.cli;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,8 +1,8 @@
 package io.fluxgossip.rsocket.wire;
-import io.fluxgossip.fixtures.Allocations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;

@@ -1,5 +1,4 @@
 package io.fluxgossip.spring.cloud;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.web.reactive.function.server.RouterFunctions.route;
@@ -8,6 +7,7 @@ import static org.springframework.web.reactive.function.server.ServerResponse.ok
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;

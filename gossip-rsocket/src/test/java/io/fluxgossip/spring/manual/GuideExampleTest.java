@@ -1,5 +1,4 @@
 package io.fluxgossip.spring.manual;
-import io.fluxgossip.fixtures.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cache.GossipCacheManager;

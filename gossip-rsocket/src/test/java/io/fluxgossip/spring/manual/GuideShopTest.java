@@ -1,9 +1,9 @@
 package io.fluxgossip.spring.manual;
-import io.fluxgossip.fixtures.FreePorts;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,4 @@
 package io.fluxgossip.spring.manual;
-import io.fluxgossip.fixtures.ChildJvm;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.rsocket.CertificateAuthority;
 import io.fluxgossip.rsocket.RSocketGossip;

@@ -1,13 +1,13 @@
 package io.fluxgossip.simulator.storm;
-import io.fluxgossip.fixtures.ChildJvm;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.storm.SampleSize;
 import io.fluxgossip.storm.StormSeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
