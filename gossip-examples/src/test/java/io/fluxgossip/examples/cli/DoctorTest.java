@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,10 +155,8 @@ class DoctorTest {
 
     // Addresses without a node
 
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
+    private static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.next();
     }
 
     @Test

@@ -4,9 +4,8 @@ import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,9 +46,7 @@ class HeadlessServiceTest {
     HeadlessServiceTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         network = PodNetwork.open(directory, "shop");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
     }
 
     @AfterEach
