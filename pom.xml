@@ -76,7 +76,7 @@
     <!-- Not 2.5.250, which damages files when it opens them again: github.com/h2database/h2database/issues/4387. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
 
-    <!-- Which tests run, and how: the fast tier. The profiles below change that; see docs/internals/testing.md. -->
+    <!-- Which tests run, and how: the fast ones. The profiles below change that; see docs/internals/testing.md. -->
     <gossip.tier>fast</gossip.tier>
     <!-- A test that hangs fails after this time. -->
     <test.timeout>2 m</test.timeout>
@@ -628,7 +628,7 @@
   </build>
 
   <profiles>
-    <!-- `mvn verify -Plong` adds the long tier. Its tests measure and start processes, so one runs at a time. -->
+    <!-- `mvn verify -Plong` adds the long tests. They measure and start processes, so one runs at a time. -->
     <profile>
       <id>long</id>
       <properties>
@@ -668,7 +668,7 @@
       </properties>
     </profile>
 
-    <!-- A test that is named with `-Dtest=...` runs whatever its tier, with all seeds, and prints to the console. -->
+    <!-- A test that is named with `-Dtest=...` runs whatever its tags, with all seeds, and prints to the console. -->
     <profile>
       <id>named-test</id>
       <activation>

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Marks a test of the long tier that builds the baselines, which takes bash and the git history. */
+/** Marks a long test that builds the baselines, which takes bash and the git history. */
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a bash script builds the baselines")

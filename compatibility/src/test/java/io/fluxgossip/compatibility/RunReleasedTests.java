@@ -35,7 +35,7 @@ final class RunReleasedTests {
 
     private static final String MARK = "io/fluxgossip/testing/SimulatedCluster";
 
-    /** Whether the long tier of the baseline runs too, which takes minutes. */
+    /** Whether the long tests of the baseline run too, which takes minutes. */
     private static final boolean IS_THOROUGH = Boolean.getBoolean("gossip.thorough");
 
     private RunReleasedTests() {}

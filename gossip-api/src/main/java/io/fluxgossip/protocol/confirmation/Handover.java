@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *                members have caught up             and with the last writes
  * WHILE_WRITING ───────────────────────► FINISHING ─────────────────────────► MET
+ *       └──────────► LAST_CHANCE ────────────┘
+ *     time is running out
  * </pre>
  *
  * <p>A member without a connection is given up after a short silence, unless the values would be lost without it. A

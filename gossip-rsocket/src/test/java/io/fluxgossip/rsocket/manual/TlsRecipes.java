@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket.manual;
 
+import io.fluxgossip.Seeds;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.tls.Tls;
@@ -23,6 +24,8 @@ final class TlsRecipes {
         Path secret = Path.of("/etc/shop-tls");
         RSocketGossip node = RSocketGossip.cluster("shop")
                 .name(pod + ".shop")
+                .bind("0.0.0.0", 7400)
+                .seeds(Seeds.dns("shop-gossip", 7400))
                 .tls(Tls.pem(secret.resolve("tls.crt"), secret.resolve("tls.key"), secret.resolve("ca.crt")));
         // docs end
         return node;
