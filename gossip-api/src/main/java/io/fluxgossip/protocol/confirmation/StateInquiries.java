@@ -70,7 +70,7 @@ final class StateInquiries {
         PROVEN
     }
 
-    /** What a poll wants of the members besides their answers. */
+    /** The effect that a poll needs besides the answers of the members. */
     private enum Purpose {
         /** Nothing: writes arrive as the mode sends them, and only late ones are repaired. */
         CONFIRMATION,

@@ -135,4 +135,12 @@ class HeldWritesTest {
         assertThat(log.forEachSince(second, written::add)).isTrue();
         assertThat(written).isEqualTo(later);
     }
+
+    @Test
+    void payloadOfAKeyIsItsKeyAndValueAndZeroWithoutAnEntry() {
+        receiveValue("key", 5);
+
+        assertThat(held.payloadBytesOf(hash("key"))).isEqualTo(4);
+        assertThat(held.payloadBytesOf(hash("other"))).isZero();
+    }
 }
