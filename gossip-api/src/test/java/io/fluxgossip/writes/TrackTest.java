@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -138,6 +139,29 @@ class TrackTest {
         cluster.advance(GRACE.plusSeconds(1));
 
         assertThat(full.keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void tenThousandVisitorsOnTenNodesAppearAndEndEverywhere(boolean pushes) {
+        Duration spreading = pushes ? ofSeconds(1) : ofMinutes(8);
+        try (SimulatedCluster ten = SimulatedCluster.of(10, 1)) {
+            List<Topic<String, String>> topics = ten.topics(SPEC.mode(pushes ? Mode.sync() : Mode.async(ofMinutes(1))));
+            ten.advance(ofSeconds(5));
+            for (int visitor = 0; visitor < 10_000; visitor++) {
+                topics.get(visitor % 10)
+                        .track("k" + visitor, "v", GRACE, Mono.never())
+                        .subscribe();
+            }
+            ten.advance(spreading);
+            assertThat(topics).map(Topic::size).containsOnly(10_000);
+
+            ten.nodes().forEach(GossipNode::completeStreams);
+            ten.advance(GRACE.plus(spreading));
+
+            assertThat(topics).map(Topic::size).containsOnly(0);
+        }
     }
 
     @Test
