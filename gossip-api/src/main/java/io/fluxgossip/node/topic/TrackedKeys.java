@@ -22,8 +22,8 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Implements {@link io.fluxgossip.Topic#track}: the keys that have an owned value for as long as a subscription lasts.
  *
- * <p>The end of a subscription is never refused. It needs no permits, since there is at most one for each write that
- * has run, and no room, since the value does not grow.
+ * <p>The end of a subscription is not refused under load. It needs no permits, since there is at most one for each
+ * write that has run, and no room, since the value does not grow.
  */
 final class TrackedKeys {
 
