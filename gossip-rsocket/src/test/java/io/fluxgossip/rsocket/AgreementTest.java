@@ -41,15 +41,16 @@ class AgreementTest {
             Map<Topic<String, String>, Map<String, String>> converged = new ConcurrentHashMap<>();
             topics.forEach(topic -> topic.agreement().subscribe(agreement -> agreements.put(topic, agreement)));
             topics.forEach(topic -> topic.converged().subscribe(snapshot -> converged.put(topic, snapshot.entries())));
-            Await.until("all agree on nothing", () -> allAgree(agreements) && converged.size() == NODES);
+            Await.until("all agree on the empty topic", () -> allAgree(agreements) && converged.size() == NODES);
 
             topics.get(7).put("k", "v").block(Cluster.LIMIT);
-            Await.until("it is everywhere", () -> topics.stream().allMatch(topic -> "v".equals(topic.get("k"))));
             Await.until(
-                    "all know",
+                    "all nodes hold the value", () -> topics.stream().allMatch(topic -> "v".equals(topic.get("k"))));
+            Await.until(
+                    "all emit the converged state",
                     INTERVAL.multipliedBy(2),
                     () -> topics.stream().allMatch(topic -> Map.of("k", "v").equals(converged.get(topic))));
-            Await.until("all are told how many", () -> allAgree(agreements));
+            Await.until("all report a complete agreement", () -> allAgree(agreements));
             assertThat(agreements.get(topics.get(0))).isEqualTo(new Agreement(NODES, NODES, Duration.ZERO));
         }
     }

@@ -56,7 +56,7 @@ class FaultyNetworkTest {
         assertThat(a.keys()).containsOnly("first", "k");
         assertThat(b.keys()).containsOnly("first", "l");
         network.heal();
-        Await.until("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
+        Await.until("both writes have arrived", () -> b.containsKey("k") && a.containsKey("l"));
     }
 
     @Test
@@ -68,7 +68,7 @@ class FaultyNetworkTest {
             a.put("k" + i, "v").block(Cluster.LIMIT);
         }
         network.loss(0); // with half of the probes lost for longer, the nodes would declare each other failed
-        Await.until("all has come", () -> b.size() == 51);
+        Await.until("all keys have arrived", () -> b.size() == 51);
         assertThat(network.links()).extracting(FaultyNetwork.Link::from).contains("a", "b");
     }
 
@@ -78,11 +78,12 @@ class FaultyNetworkTest {
         network.pause("b");
         a.put("k", "of a").block(Cluster.LIMIT);
         b.put("l", "of b").block(Cluster.LIMIT);
-        Await.until("it seems to be gone", () -> nodeA.currentMembers().isEmpty());
+        Await.until(
+                "the member is no longer listed", () -> nodeA.currentMembers().isEmpty());
         assertThat(a.keys()).containsOnly("first", "k");
         assertThat(b.keys()).containsOnly("first", "l");
         network.resume("b");
-        Await.until("all is everywhere", () -> b.containsKey("k") && a.containsKey("l"));
+        Await.until("both writes have arrived", () -> b.containsKey("k") && a.containsKey("l"));
         network.resume("b");
     }
 }

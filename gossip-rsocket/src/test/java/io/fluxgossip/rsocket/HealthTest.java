@@ -78,7 +78,7 @@ class HealthTest {
             second.members().subscribe(members::add);
             Await.until("the other one is seen", () -> !members.isEmpty());
             first.leave().block(Cluster.LIMIT);
-            Await.until("the goodbye is heard", () -> members.stream().anyMatch(MemberEvent.Left.class::isInstance));
+            Await.until("the leave is reported", () -> members.stream().anyMatch(MemberEvent.Left.class::isInstance));
             assertThat(health).doesNotContain(Health.State.ISOLATED);
             awaitLast(health, Health.State.UP);
         }

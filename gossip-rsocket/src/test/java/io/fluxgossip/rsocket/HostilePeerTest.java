@@ -53,7 +53,7 @@ class HostilePeerTest {
                 .seeds(Seeds.fixed(victim.address().toString()))
                 .startNow(Cluster.LIMIT));
         topic = peer.topic(AttackedNode.SPEC);
-        Await.until("all has come", () -> topic.get("k299") != null);
+        Await.until("all keys have arrived", () -> topic.get("k299") != null);
         assertAnswersSoon("at first");
     }
 

@@ -59,11 +59,11 @@ class LateJoinTest {
                                 .seeds(Seeds.fixed(proxy.address().toString()))
                                 .startNow(Cluster.LIMIT))
                         .topic(SPEC);
-                Await.until("half of it is there", LIMIT, () -> there.size() > ENTRIES / 2);
+                Await.until("half of the keys have arrived", LIMIT, () -> there.size() > ENTRIES / 2);
                 proxy.cut();
-                Await.until("all of it is there", LIMIT, () -> there.size() == ENTRIES + 100);
+                Await.until("all keys have arrived", LIMIT, () -> there.size() == ENTRIES + 100);
                 updates.dispose();
-                Await.until("and the last update", LIMIT, () -> isEqual(here, there));
+                Await.until("both replicas are equal", LIMIT, () -> isEqual(here, there));
 
                 double again = counted(GossipMeter.ENTRIES_DUPLICATE);
                 System.err.printf(

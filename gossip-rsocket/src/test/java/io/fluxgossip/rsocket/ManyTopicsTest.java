@@ -51,9 +51,9 @@ class ManyTopicsTest {
                     .concatMap(topic -> topic.put("k", "v".repeat(valueChars)))
                     .blockLast(Cluster.LIMIT);
             List<Topic<String, String>> here = open(start(cluster, "b"));
-            Await.until("all is there", () -> here.stream().allMatch(topic -> topic.containsKey("k")));
+            Await.until("each topic has its key", () -> here.stream().allMatch(topic -> topic.containsKey("k")));
             there.get(7).put("later", "v").block(Cluster.LIMIT);
-            Await.until("what comes later is there", () -> here.get(7).containsKey("later"));
+            Await.until("the later write has arrived", () -> here.get(7).containsKey("later"));
             assertThat(registry.get(GossipMeter.REFUSED.meterName()).functionCounters())
                     .allMatch(refused -> refused.count() == 0);
         }

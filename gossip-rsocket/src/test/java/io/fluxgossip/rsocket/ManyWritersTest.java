@@ -42,7 +42,8 @@ class ManyWritersTest {
             Disposable watching = there.states().take(20).subscribe(snapshots::add);
 
             Map<String, Version> written = writeFromAllThreads(here);
-            Await.until("all on both", () -> here.size() == THREADS * PUTS && there.size() == THREADS * PUTS);
+            Await.until(
+                    "both nodes hold all keys", () -> here.size() == THREADS * PUTS && there.size() == THREADS * PUTS);
 
             watching.dispose();
             for (Snapshot<String, String> snapshot : snapshots) {

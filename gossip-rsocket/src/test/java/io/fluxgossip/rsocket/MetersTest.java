@@ -49,7 +49,7 @@ class MetersTest {
             Topic<String, String> there = cluster.start("b").topic(SPEC);
             Cluster.awaitMet(a, "b");
             here.put("k", "1").block(Cluster.LIMIT);
-            Await.until("seen", () -> "1".equals(there.get("k")));
+            Await.until("the write has arrived", () -> "1".equals(there.get("k")));
             there.remove("k").block(Cluster.LIMIT);
             Await.until("removed", () -> here.get("k") == null);
             here.changes().subscribe();
@@ -66,7 +66,7 @@ class MetersTest {
             assertThat(value(GossipMeter.MEMBERS)).isEqualTo(1);
             assertThat(value(GossipMeter.BYTES_SENT)).isPositive();
             assertThat(value(GossipMeter.BYTES_RECEIVED)).isPositive();
-            Await.until("kept", () -> value(GossipMeter.JOURNAL_BYTES) > 0);
+            Await.until("the journal has bytes", () -> value(GossipMeter.JOURNAL_BYTES) > 0);
             assertThat(Arrays.stream(GossipMeter.values())
                             .filter(meter -> registry.find(meter.meterName()).meter() == null))
                     .as("every documented meter is there")

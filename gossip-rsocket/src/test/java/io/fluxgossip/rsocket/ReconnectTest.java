@@ -65,7 +65,7 @@ class ReconnectTest {
             GossipNode b = cluster.start("b");
             b.topic(SPEC).put("mine", "1").block(Cluster.LIMIT);
             Cluster.awaitMet(a, "b");
-            Await.until("seen", () -> "1".equals(a.topic(SPEC).get("mine")));
+            Await.until("the write has arrived", () -> "1".equals(a.topic(SPEC).get("mine")));
             Flux<MemberEvent> events = a.members().replay().autoConnect(0);
             events.blockFirst(Cluster.LIMIT); // a subscriber that saw only the next run would get Joined
             b.dispose();
@@ -120,9 +120,9 @@ class ReconnectTest {
                 Topic<String, String> here = a.topic(SPEC);
                 Topic<String, String> there = b.topic(SPEC);
                 here.put("k", "1").block(Cluster.LIMIT);
-                Await.until("seen", () -> "1".equals(there.get("k")));
+                Await.until("the write has arrived", () -> "1".equals(there.get("k")));
                 there.put("k", "2").block(Cluster.LIMIT);
-                Await.until("seen back", () -> "2".equals(here.get("k")));
+                Await.until("the second write has arrived", () -> "2".equals(here.get("k")));
             }
         }
     }

@@ -150,7 +150,7 @@ class RollingUpdateTest {
         List<GossipNode> nodes = start(NODES, List.of());
         IntStream.range(0, KEYS)
                 .forEach(i -> nodes.get(0).topic(SPEC).put("k" + i, "v").block(Cluster.LIMIT));
-        Await.until("all hold all", () -> nodes.stream().allMatch(RollingUpdateTest::holdsAll));
+        Await.until("all nodes hold all keys", () -> nodes.stream().allMatch(RollingUpdateTest::holdsAll));
         return nodes;
     }
 

@@ -24,7 +24,9 @@ class SameNameTest {
             GossipNode first = cluster.start("twin", spec -> spec.seeds(Seeds.fixed(seed.address())));
             Cluster.awaitMet(first, "seed");
             GossipNode second = cluster.start("twin", spec -> spec.seeds(Seeds.fixed(seed.address())));
-            Await.until("both know", () -> reportsNameConflict(first, second) && reportsNameConflict(second, first));
+            Await.until(
+                    "both report the name conflict",
+                    () -> reportsNameConflict(first, second) && reportsNameConflict(second, first));
             second.leave().block(Cluster.LIMIT);
             Await.until("the name is free", () -> first.currentHealth().state() == Health.State.UP);
             assertThat(seed.currentHealth().state()).isEqualTo(Health.State.UP);

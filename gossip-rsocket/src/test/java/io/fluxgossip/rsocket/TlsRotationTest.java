@@ -266,7 +266,7 @@ class TlsRotationTest {
         breakFileOf(a);
         Await.until("degraded", () -> health.contains(Health.State.DEGRADED));
         b.topic().put("k", "1").block(Cluster.LIMIT);
-        Await.until("goes on", () -> "1".equals(a.topic().get("k")));
+        Await.until("the write has arrived", () -> "1".equals(a.topic().get("k")));
         assertThat(a.transport().links()).isEqualTo(before);
 
         a.secret().put(old.issue("a"), old);

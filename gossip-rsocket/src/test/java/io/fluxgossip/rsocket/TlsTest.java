@@ -44,7 +44,7 @@ class TlsTest {
         for (Topic<String, String> writer : topics) {
             String value = "from " + topics.indexOf(writer);
             writer.put("k", value).block(Cluster.LIMIT);
-            Await.until("seen", () -> topics.stream().allMatch(topic -> value.equals(topic.get("k"))));
+            Await.until("the write has arrived", () -> topics.stream().allMatch(topic -> value.equals(topic.get("k"))));
         }
     }
 

@@ -40,7 +40,7 @@ class UnequalLimitsTest {
             here.put("before", "v").block(Cluster.LIMIT);
             here.put("large", "v".repeat(SMALL)).block(Cluster.LIMIT);
             here.put("behind", "v").block(Cluster.LIMIT);
-            Await.until("all else is there", () -> there.keys().size() == 2);
+            Await.until("the other two keys have arrived", () -> there.keys().size() == 2);
             double before = registry.get(GossipMeter.BYTES_SENT.meterName())
                     .functionCounter()
                     .count();

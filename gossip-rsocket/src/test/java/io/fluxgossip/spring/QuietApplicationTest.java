@@ -103,7 +103,8 @@ class QuietApplicationTest {
             }
             for (ConfigurableApplicationContext instance : instances) {
                 GossipNode node = instance.getBean(GossipNode.class);
-                Await.until("all are there", () -> node.currentMembers().size() == 2);
+                Await.until(
+                        "both members are listed", () -> node.currentMembers().size() == 2);
                 ReactiveLoadBalancer<?> billing =
                         instance.getBean(LoadBalancerClientFactory.class).getInstance("billing");
                 assertThat(Mono.from(billing.choose())

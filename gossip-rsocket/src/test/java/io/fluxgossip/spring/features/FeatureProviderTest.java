@@ -113,7 +113,8 @@ class FeatureProviderTest {
                             .isEqualTo(ErrorCode.TYPE_MISMATCH);
                     assertThat(client.getStringDetails("unknown", "none").getErrorCode())
                             .isEqualTo(ErrorCode.FLAG_NOT_FOUND);
-                    Await.until("told", () -> changes.stream().anyMatch(batch -> batch.contains("shop")));
+                    Await.until(
+                            "the change is reported", () -> changes.stream().anyMatch(batch -> batch.contains("shop")));
                 });
     }
 
@@ -175,7 +176,9 @@ class FeatureProviderTest {
             first.start();
 
             Client client = OpenFeatureAPI.getInstance().getClient();
-            Await.until("its flag", () -> client.getStringValue("owner", "").equals("first"));
+            Await.until(
+                    "the first owner is read",
+                    () -> client.getStringValue("owner", "").equals("first"));
         });
     }
 
