@@ -197,20 +197,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>fixtures</id>
-            <phase>generate-test-sources</phase>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>${maven.multiModuleProjectDirectory}/gossip-api/src/fixtures/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- JMH writes a class around each benchmark; what it writes is no business of Error Prone's. -->
       <plugin>
