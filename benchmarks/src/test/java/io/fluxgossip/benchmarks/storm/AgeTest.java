@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +25,10 @@ class AgeTest {
         this.directory = directory;
     }
 
+    /** Simulates more than two days, which takes a slow core longer than the usual limit for a test that hangs. */
     @Test
     @Tag("slow")
+    @Timeout(600)
     void costsAfter120ReplacementsAreThoseAfter60() throws IOException {
         assertLevelsOff(120, Duration.ofMinutes(27));
     }
