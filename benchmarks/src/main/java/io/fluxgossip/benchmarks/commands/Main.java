@@ -102,7 +102,7 @@ public final class Main {
     @Command(
             description =
                     "Rewrite sections of the benchmark page, each as soon as it is measured. All of them take about"
-                            + " 45 minutes.")
+                            + " an hour.")
     void report(
             @Option(
                             names = "--section",
@@ -175,7 +175,7 @@ public final class Main {
                     "Measure the delay from a write to the last subscriber with one process per node, in turn with"
                             + " JGroups, Hazelcast and Redis: at 500 to 100,000 updates a second, in bursts, in new processes,"
                             + " and for events. Writes the load curve of the first size as a picture next to the page."
-                            + " Takes about 15 minutes.")
+                            + " Takes about 25 minutes.")
     void processes(
             @Option(
                             names = "--nodes",
