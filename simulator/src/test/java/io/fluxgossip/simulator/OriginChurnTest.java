@@ -57,6 +57,9 @@ class OriginChurnTest {
 
     private static final Duration HALF_HOUR = Duration.ofMinutes(30);
     private static final Duration TOMBSTONE_TTL = HALF_HOUR.multipliedBy(4);
+    /** In async mode, a delete is kept for 16 intervals even if its {@code tombstoneTtl} is shorter. */
+    private static final Duration DELETE_RETENTION = HALF_HOUR.multipliedBy(16);
+
     private static final TopicConfig TOPIC =
             TopicConfig.of("t").withMode(Mode.async(HALF_HOUR)).withTombstoneTtl(TOMBSTONE_TTL);
 
@@ -69,7 +72,7 @@ class OriginChurnTest {
         int maxOfFirstTenth = runOrigins(0, ORIGINS / 10);
         int maxOfRest = runOrigins(ORIGINS / 10, ORIGINS);
         assertThat(maxOfRest).as("histories and keys").isLessThan(maxOfFirstTenth * 11 / 10);
-        permanent.advance(TOMBSTONE_TTL.multipliedBy(2));
+        permanent.advance(DELETE_RETENTION.plus(TOMBSTONE_TTL));
         int origins = permanent.cores.size() + COMMON_KEYS;
         assertThat(permanent.cores.values()).allSatisfy(core -> {
             assertThat(replica(core).digest().watermarks()).hasSizeLessThanOrEqualTo(origins);
