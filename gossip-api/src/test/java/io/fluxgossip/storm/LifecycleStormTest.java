@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("storm")
 class LifecycleStormTest {
 
-    private static final int SEEDS = SampleSize.of(150, 500);
+    private static final int SEEDS = SampleSize.of(200, 800);
     private static final int LEAST_CALLS = SampleSize.of(5, 20);
 
     @Test
