@@ -27,7 +27,7 @@ jobs:
 
   both-tiers:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 240
     steps:
       # With the whole history: the compatibility tests build the baselines from it.
       - uses: actions/checkout@v4
