@@ -2,6 +2,7 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.FreePorts;
 import java.io.BufferedReader;
@@ -107,6 +108,10 @@ class RollingUpgradeTest {
         }
     }
 
+    private List<Integer> sizes() {
+        return nodes.stream().map(node -> node.count("size")).toList();
+    }
+
     private static void assertUndisturbed(Node node) {
         int refused = node.count("refused");
         int failed = node.count("failed");
@@ -145,14 +150,11 @@ class RollingUpgradeTest {
             for (Node node : nodes) {
                 written += node.count("stop");
             }
-            long end = System.nanoTime() + UNTIL_EQUAL.toNanos();
-            while (System.nanoTime() < end && nodes.stream().anyMatch(node -> node.count("size") != written)) {
-                Thread.onSpinWait();
-            }
-            assertThat(nodes).allSatisfy(node -> {
-                assertThat(node.count("size")).isEqualTo(written);
-                assertUndisturbed(node);
-            });
+            Await.until(
+                    () -> "each node holds " + written + " keys; they hold " + sizes(),
+                    UNTIL_EQUAL,
+                    () -> sizes().stream().allMatch(size -> size == written));
+            nodes.forEach(RollingUpgradeTest::assertUndisturbed);
             end();
             nodes.clear();
             written = 0;

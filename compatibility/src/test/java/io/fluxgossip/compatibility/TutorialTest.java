@@ -2,6 +2,7 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,12 +57,11 @@ class TutorialTest {
         return process;
     }
 
-    private static void await(String text, Path output) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!Files.readString(output).contains(text)) {
-            assertThat(System.nanoTime()).as(Files.readString(output)).isLessThan(deadline);
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+    private static void await(String text, Path output) {
+        Await.until(
+                () -> "the terminal shows " + text + "It shows:\n" + Files.readString(output),
+                LIMIT,
+                () -> Files.readString(output).contains(text));
     }
 
     @Test

@@ -72,21 +72,18 @@ class HostilePeerTest {
         attack.repeatFor(victim.address(), TIME, () -> meanwhile.set(victim.heldBytes()));
         assertThat(meanwhile).hasPositiveValue().hasValueLessThan(before + HELD_BYTES);
         assertAnswersSoon(attack.name());
-        assertThat(leastHeldBytes(before + TOLERATED_BYTES)).isLessThan(before + TOLERATED_BYTES);
+        awaitHeldBytesBelow(before + TOLERATED_BYTES);
         List<String> lines = victim.logged();
         assertThat(lines.subList(linesBefore, lines.size()))
                 .hasSizeLessThan(100)
                 .noneMatch(line -> line.startsWith("\tat "));
     }
 
-    /** Polls the node's memory use until it is below {@code enough} or 20 s have passed, and returns the last value. */
-    private static long leastHeldBytes(long enough) throws IOException {
-        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        long held = victim.heldBytes();
-        while (held >= enough && System.nanoTime() < end) {
-            held = victim.heldBytes();
-        }
-        return held;
+    private static void awaitHeldBytesBelow(long limit) {
+        Await.until(
+                () -> "the node holds less than " + limit + " bytes; it holds " + victim.heldBytes(),
+                Duration.ofSeconds(20),
+                () -> victim.heldBytes() < limit);
     }
 
     /** Asserts that a round trip is fast. A slow one is repeated once, since the machine may have stalled. */

@@ -1,10 +1,9 @@
 package io.fluxgossip.examples.cli;
 
-import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class DefaultRouteTest {
 
     private static final int PORT = 7400;
-
-    private static final int MAX_ATTEMPTS = 300;
 
     private final Path directory;
     private final Namespaces network;
@@ -58,20 +55,11 @@ class DefaultRouteTest {
         return node;
     }
 
-    private static void awaitMember(NodeProcess node, String address) throws IOException, InterruptedException {
-        for (int attempt = 0; ; attempt++) {
-            assertThat(attempt).as("looks for " + address).isLessThan(MAX_ATTEMPTS);
-            int replies = node.count(reply("members"));
-            node.send("members");
-            node.await(reply("members").and(line -> node.count(reply("members")) > replies));
-            if (node.last(reply("members"))
-                    .path("members")
-                    .valueStream()
-                    .anyMatch(with("address", address + ":" + PORT))) {
-                return;
-            }
-            NodeProcess.sleep(Duration.ofMillis(100));
-        }
+    private static void awaitMember(NodeProcess node, String address) {
+        Await.until(
+                "the node knows a member at " + address,
+                Duration.ofSeconds(30),
+                () -> node.members().stream().anyMatch(with("address", address + ":" + PORT)));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Topic;
 import io.fluxgossip.examples.page.PageServer;
 import io.fluxgossip.examples.page.Recorder;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.model.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -176,13 +177,10 @@ class DemoPageTest {
     @Tag("slow")
     void simulationStopsWhenClientDisconnects() throws Exception {
         event("/simulation?nodes=500&runs=1000", "progress", done -> true);
-        long start = System.nanoTime();
-        JsonNode next = JSON.nullNode();
-        while (next.isNull() && System.nanoTime() - start < LIMIT.toNanos()) {
-            String events = send(to("/simulation?nodes=5&runs=1")).body();
-            next = events.contains("event: result") ? JSON.readTree("1") : next;
-        }
-        assertThat(next.isNull()).isFalse();
+        Await.until(
+                "the next simulation has a result",
+                LIMIT,
+                () -> send(to("/simulation?nodes=5&runs=1")).body().contains("event: result"));
     }
 
     @Test

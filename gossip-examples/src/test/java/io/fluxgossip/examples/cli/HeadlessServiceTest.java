@@ -1,9 +1,11 @@
 package io.fluxgossip.examples.cli;
 
+import static io.fluxgossip.examples.cli.Transcript.event;
 import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,25 +85,18 @@ class HeadlessServiceTest {
         network.publish(addresses);
     }
 
-    private void awaitAll() throws IOException, InterruptedException {
+    private void awaitAll() {
+        int others = pods.size() - 1;
         for (Pod pod : pods) {
-            int known = 0;
-            for (int attempt = 0; known != pods.size() - 1; attempt++) {
-                assertThat(attempt)
-                        .as("looks of %s, which knows %s others", pod.address(), known)
-                        .isLessThan(300);
-                int replies = pod.process().count(reply("members"));
-                pod.process().send("members");
-                pod.process().await(reply("members").and(line -> pod.process().count(reply("members")) > replies));
-                known = (int) pod.process()
-                        .last(reply("members"))
-                        .path("members")
-                        .valueStream()
-                        .filter(with("state", "alive"))
-                        .count();
-                NodeProcess.sleep(Duration.ofMillis(PROBE_MILLIS));
-            }
+            Await.until(
+                    () -> pod.address() + " has " + others + " live members; it has " + countAlive(pod),
+                    Duration.ofMinutes(1),
+                    () -> countAlive(pod) == others);
         }
+    }
+
+    private static long countAlive(Pod pod) throws IOException, InterruptedException {
+        return pod.process().members().stream().filter(with("state", "alive")).count();
     }
 
     private void endFirst() throws IOException, InterruptedException {
@@ -151,6 +146,7 @@ class HeadlessServiceTest {
         }
         awaitAll();
         for (Pod pod : pods) {
+            pod.process().await(event("change").and(with("key", "tea")));
             pod.process().send("get prices tea");
             assertThat(pod.process().await(reply("get")).path("value").asString())
                     .isEqualTo("2.50");

@@ -2,15 +2,13 @@ package io.fluxgossip.examples.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,16 +99,17 @@ class MaelstromProcessesTest {
                 .path("body");
     }
 
-    private void awaitElements(String name, int count) throws IOException, InterruptedException {
-        for (int attempt = 0; attempt < 400; attempt++) {
-            JsonNode messages = request(name, body("read")).path("messages");
-            Set<Integer> elements = messages.valueStream().map(JsonNode::asInt).collect(Collectors.toSet());
-            assertThat(elements).as("nothing twice").hasSize(messages.size());
-            if (elements.size() == count) {
-                return;
-            }
-            NodeProcess.sleep(Duration.ofMillis(50));
-        }
-        throw new AssertionError(name + " does not hold all: " + node(name).lines());
+    private void awaitElements(String name, int count) {
+        Await.until(
+                () -> name + " holds " + count + " elements; it holds " + elements(name),
+                Transcript.LIMIT,
+                () -> elements(name).size() == count);
+    }
+
+    private List<Integer> elements(String name) throws IOException, InterruptedException {
+        JsonNode messages = request(name, body("read")).path("messages");
+        List<Integer> elements = messages.valueStream().map(JsonNode::asInt).toList();
+        assertThat(elements).doesNotHaveDuplicates();
+        return elements;
     }
 }

@@ -88,6 +88,15 @@ final class NodeProcess implements AutoCloseable {
         commands.flush();
     }
 
+    /** Sends the command {@code members}, and returns the members in the reply to it. */
+    List<JsonNode> members() throws IOException, InterruptedException {
+        Predicate<JsonNode> reply = Transcript.reply("members");
+        int earlierReplies = count(reply);
+        send("members");
+        await(line -> count(reply) > earlierReplies);
+        return last(reply).path("members").valueStream().toList();
+    }
+
     /** Closes stdin. */
     void closeInput() throws IOException {
         commands.close();

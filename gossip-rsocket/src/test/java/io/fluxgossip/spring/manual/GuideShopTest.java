@@ -2,6 +2,7 @@ package io.fluxgossip.spring.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.FreePorts;
 import java.io.ByteArrayOutputStream;
@@ -193,15 +194,12 @@ class GuideShopTest {
     }
 
     /** Repeats a read, since a write reaches the other instance a moment after its request has ended. */
-    private void await(String command, String expected) throws Exception {
-        long endNanos = System.nanoTime() + LIMIT.toNanos();
-        String output = shell(command);
-        while (!output.equals(expected) && System.nanoTime() < endNanos) {
-            output = shell("sleep 0.5; " + command);
-        }
-        assertThat(output)
-                .as("%s printed %s%n%s", command, output, Files.readString(project.resolve("shop.log")))
-                .isEqualTo(expected);
+    private void await(String command, String expected) {
+        Await.until(
+                () -> "%s prints %s; it prints %s%n%s"
+                        .formatted(command, expected, shell(command), Files.readString(project.resolve("shop.log"))),
+                LIMIT,
+                () -> shell(command).equals(expected));
     }
 
     private String shell(String command) throws Exception {
