@@ -5,6 +5,7 @@ import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -168,22 +169,15 @@ class ProcessFailuresTest {
         observer.await(wanted.and(event -> observer.count(wanted) >= count));
     }
 
-    private static void awaitAlive(NodeProcess node, String... names) throws IOException, InterruptedException {
-        for (int attempt = 1; attempt <= 120; attempt++) {
-            int replies = attempt;
-            node.send("members");
-            node.await(reply("members").and(line -> node.count(reply("members")) >= replies));
-            JsonNode members = node.last(reply("members")).path("members");
-            if (Stream.of(names).allMatch(name -> isAlive(members, name))) {
-                return;
-            }
-            NodeProcess.sleep(Duration.ofMillis(250));
-        }
-        throw new AssertionError("not all of " + List.of(names) + " are alive: " + node.lines());
-    }
-
-    private static boolean isAlive(JsonNode members, String name) {
-        return members.valueStream().anyMatch(with("name", name).and(with("state", "alive")));
+    private static void awaitAlive(NodeProcess node, String... names) {
+        Await.until(
+                () -> List.of(names) + " are alive; the members are " + node.members(),
+                Duration.ofSeconds(30),
+                () -> node.members().stream()
+                        .filter(with("state", "alive"))
+                        .map(member -> member.path("name").asString())
+                        .toList()
+                        .containsAll(List.of(names)));
     }
 
     private NodeProcess node(String name, String log, String... more) throws IOException {
