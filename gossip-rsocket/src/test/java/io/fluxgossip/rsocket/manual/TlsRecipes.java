@@ -21,7 +21,7 @@ final class TlsRecipes {
 
     static RSocketGossip kubernetes(String pod) {
         // docs begin
-        Path secret = Path.of("/etc/shop-tls");
+        Path secret = Path.of("/tls");
         RSocketGossip node = RSocketGossip.cluster("shop")
                 .name(pod + ".shop")
                 .bind("0.0.0.0", 7400)
