@@ -238,8 +238,7 @@ public final class RunApplier {
             context.defer(FollowUp.CLOCK);
         }
         String segment = "from " + peer + " in topic '" + topic.name() + "': " + run.range();
-        String limits = topic.replica().capacity().describeExceededLimits();
-        context.add(new Effect.Refused(
-                segment + " was partly refused: " + outcome.refusal().reason(limits)));
+        String reason = outcome.refusal().reason(topic.replica().capacity());
+        context.add(new Effect.Refused(segment + " was partly refused: " + reason));
     }
 }

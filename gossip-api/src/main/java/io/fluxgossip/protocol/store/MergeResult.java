@@ -34,7 +34,7 @@ public record MergeResult(
         OWN_HISTORY("it claims writes of this very node that this node never made"),
         CLOCK_AHEAD("its timestamp is further ahead of this node's clock than maxClockAhead allows"),
         ENTRY_TOO_LARGE("an entry is over maxEntryBytes, or larger than the messages that this node takes"),
-        TOPIC_FULL("there is no room within the limit of %s"),
+        TOPIC_FULL("there is no room"),
         SAME_VERSION_TWICE("another key has the very same version");
 
         private final String reason;
@@ -43,9 +43,9 @@ public record MergeResult(
             this.reason = reason;
         }
 
-        /** Returns the explanation for a log message, given a description of the limits that the topic exceeds. */
-        public String reason(String limits) {
-            return reason.formatted(limits);
+        /** Returns the explanation for a log message. For a full topic, it names the limits that are exceeded. */
+        public String reason(Capacity capacity) {
+            return this == TOPIC_FULL ? reason + " within the limit of " + capacity.describeExceededLimits() : reason;
         }
     }
 

@@ -166,6 +166,17 @@ class CapacityTest {
         assertThat(capacity.describeExceededLimits()).contains("maxEntryBytes", "maxMessageBytes");
     }
 
+    @Test
+    void reasonOfARefusalNamesTheExceededLimitOnlyForAFullTopic() {
+        receive("abcde", 10);
+
+        assertThat(MergeResult.Refusal.TOPIC_FULL.reason(capacity))
+                .isEqualTo("there is no room within the limit of 4 keys (maxKeys)");
+        assertThat(MergeResult.Refusal.CLOCK_AHEAD.reason(capacity))
+                .contains("maxClockAhead")
+                .doesNotContain("maxKeys");
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 10, 8", "1, 10, 12", "1, 500, 6"})
     void cellsThatReplaceOthersMayExceedTheLimitsByAFactorThatGrowsWithTheMembers(int peers, int bytes, int held) {
