@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The tests of a baseline, as they were compiled then, pass with the library of this build. */
+/**
+ * The tests of a baseline, as they were compiled then, pass with the library of this build. Except in the thorough run,
+ * {@linkplain UnchangedTests unchanged tests} are left to other stages, and storms run the seeds of the fast tier.
+ */
 class ReleasedTestsTest {
 
     private static final int MIN_TESTS = 74;
@@ -28,7 +31,7 @@ class ReleasedTestsTest {
     /** Share of the newest baseline's selected tests that may be left out because an internal class has changed. */
     private static final int MAX_LEFT_OUT_PERCENT = 5;
 
-    private static final Pattern SUMMARY = Pattern.compile("(\\d+) tests succeeded, (\\d+) left out");
+    private static final Pattern SUMMARY = Pattern.compile("(\\d+) tests succeeded, (\\d+) unchanged, (\\d+) left out");
     private static final boolean IS_THOROUGH = Boolean.getBoolean("gossip.thorough");
 
     /** Other libraries, and the classes of this module. */
@@ -83,12 +86,14 @@ class ReleasedTestsTest {
                 "-Xmx1500m",
                 "-XX:+UseParallelGC",
                 "-Dgossip.thorough=" + IS_THOROUGH,
+                "-Dgossip.tier=" + (IS_THOROUGH ? "all" : "fast"),
                 "-cp",
                 classpath,
                 RunReleasedTests.class.getName(),
                 tests.toString(),
                 released.toString(),
-                String.join(",", baseline.excludedTests()));
+                String.join(",", baseline.excludedTests()),
+                IS_THOROUGH ? "" : String.join(",", UnchangedTests.of(baseline)));
         result.lines().stream()
                 .filter(line -> line.startsWith(RunReleasedTests.LEFT_OUT))
                 .forEach(System.out::println);
@@ -102,11 +107,11 @@ class ReleasedTestsTest {
     private static void checkEnoughHaveRun(String summary, boolean isNewest) {
         Matcher counts = SUMMARY.matcher(summary);
         assertThat(counts.matches()).as(summary).isTrue();
-        int succeeded = Integer.parseInt(counts.group(1));
-        int leftOut = Integer.parseInt(counts.group(2));
-        assertThat(succeeded).as(summary).isGreaterThanOrEqualTo(MIN_TESTS);
+        int covered = Integer.parseInt(counts.group(1)) + Integer.parseInt(counts.group(2));
+        int leftOut = Integer.parseInt(counts.group(3));
+        assertThat(covered).as(summary).isGreaterThanOrEqualTo(MIN_TESTS);
         if (isNewest) {
-            assertThat(100.0 * leftOut / (succeeded + leftOut))
+            assertThat(100.0 * leftOut / (covered + leftOut))
                     .as("percentage of tests that do not link: " + summary)
                     .isLessThanOrEqualTo(MAX_LEFT_OUT_PERCENT);
         }
@@ -114,10 +119,26 @@ class ReleasedTestsTest {
 
     @Test
     void runFailsIfOverATwentiethOfTheNewestTestsIsLeftOut() {
-        checkEnoughHaveRun("380 tests succeeded, 20 left out", /* isNewest= */ true);
-        checkEnoughHaveRun("74 tests succeeded, 326 left out", /* isNewest= */ false);
+        checkEnoughHaveRun("80 tests succeeded, 300 unchanged, 20 left out", /* isNewest= */ true);
+        checkEnoughHaveRun("74 tests succeeded, 0 unchanged, 326 left out", /* isNewest= */ false);
 
-        assertThatThrownBy(() -> checkEnoughHaveRun("379 tests succeeded, 21 left out", /* isNewest= */ true))
+        assertThatThrownBy(() ->
+                        checkEnoughHaveRun("79 tests succeeded, 300 unchanged, 21 left out", /* isNewest= */ true))
                 .hasMessageContaining("do not link");
+    }
+
+    @Test
+    void classIsUnchangedOnlyIfAllThatItUsesIs(@TempDir Path classes) throws Exception {
+        Path folder = Files.createDirectory(classes.resolve("p"));
+        Files.writeString(folder.resolve("Fixture.class"), "");
+        Files.writeString(folder.resolve("Storm.class"), "");
+        Files.writeString(folder.resolve("Storm$Run.class"), "uses p/Fixture");
+        Files.writeString(folder.resolve("OneTest.class"), "uses p/Storm");
+        Files.writeString(folder.resolve("OtherTest.class"), "");
+
+        assertThat(UnchangedTests.in(classes, List.of("gossip-api/src/fixtures/java/p/Fixture.java")))
+                .containsExactly("p.OtherTest");
+        assertThat(UnchangedTests.in(classes, List.of("gossip-api/src/test/java/p/OneTest.java")))
+                .containsExactly("p.Fixture", "p.OtherTest", "p.Storm");
     }
 }

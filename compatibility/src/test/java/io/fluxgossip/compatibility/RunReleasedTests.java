@@ -7,6 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
@@ -26,7 +29,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 /**
  * Runs the tests of a baseline that use its {@code SimulatedCluster}, in a JVM whose class path has them, and the
  * library of this build. A test that fails because an internal class has changed is left out. Arguments: the directory
- * of the tests, the baseline's jar, and the names of excluded classes and methods, separated by commas.
+ * of the tests, the baseline's jar, the names of excluded classes and methods, and the names of the classes that other
+ * stages run. Names are separated by commas.
  */
 final class RunReleasedTests {
 
@@ -44,16 +48,14 @@ final class RunReleasedTests {
         Path tests = Path.of(args[0]);
         Internals internals = Internals.of(Path.of(args[1]));
         List<String> excluded = List.of(args[2].split(",", -1));
-        LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(classes(tests).stream()
-                        .map(DiscoverySelectors::selectClass)
-                        .toList())
-                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(!isAmong(excluded, test)))
-                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(IS_THOROUGH || !isLong(test)))
-                .build();
+        Set<String> unchanged = Set.of(args[3].split(",", -1));
+        Map<Boolean, List<String>> byIsUnchanged =
+                classes(tests).stream().collect(Collectors.partitioningBy(unchanged::contains));
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         Launcher launcher = LauncherFactory.create();
-        TestPlan plan = launcher.discover(request);
+        TestPlan plan = launcher.discover(request(byIsUnchanged.getOrDefault(false, List.of()), excluded));
+        long unchangedCount = launcher.discover(request(byIsUnchanged.getOrDefault(true, List.of()), excluded))
+                .countTestIdentifiers(test -> test.getSource().orElse(null) instanceof MethodSource);
         launcher.execute(plan, listener);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         boolean hasFailed = false;
@@ -69,8 +71,17 @@ final class RunReleasedTests {
                 failure.getException().printStackTrace(out);
             }
         }
-        out.println(listener.getSummary().getTestsSucceededCount() + " tests succeeded, " + leftOut + " left out");
+        out.println(listener.getSummary().getTestsSucceededCount() + " tests succeeded, " + unchangedCount
+                + " unchanged, " + leftOut + " left out");
         System.exit(hasFailed ? 1 : 0);
+    }
+
+    private static LauncherDiscoveryRequest request(List<String> classes, List<String> excluded) {
+        return LauncherDiscoveryRequestBuilder.request()
+                .selectors(classes.stream().map(DiscoverySelectors::selectClass).toList())
+                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(!isAmong(excluded, test)))
+                .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(IS_THOROUGH || !isLong(test)))
+                .build();
     }
 
     /** A class that cannot be set up is one failure, but all of its tests are lost. */
