@@ -26,6 +26,12 @@ public interface ClusterHooks {
     void endProcess(String name);
 
     /**
+     * Ends a node together with its machine: its connections stay open, and dials get no answer, until the node is
+     * restarted.
+     */
+    void losePower(String name);
+
+    /**
      * Drops all packets of the open connections between two nodes for good and without an error, as a NAT does that has
      * lost its table. New connections work.
      */

@@ -5,8 +5,10 @@ import io.fluxgossip.simulation.ClusterHooks.MessageListener;
 import io.fluxgossip.simulation.Network;
 import io.fluxgossip.testing.FaultyNetwork.Way;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -30,6 +32,12 @@ final class SharedNetwork {
 
     /** The directions that are cut. They are not stored in the network, because a new partition keeps them. */
     private final Map<Way, Route> cuts = new HashMap<>();
+
+    /** The latency in microseconds that is added to each direction between distant nodes. */
+    private final Map<Way, Long> distances = new HashMap<>();
+
+    /** The names of the machines that have lost power. They answer no packet. */
+    private final Set<String> withoutPower = new HashSet<>();
 
     /** The two directions of the line of each node, by name. They outlast a restart. */
     private final Map<String, Line> linesOut = new HashMap<>();
@@ -59,11 +67,31 @@ final class SharedNetwork {
         if (!network.reaches(from, to)) {
             return Route.BROKEN;
         }
+        if (withoutPower.contains(from) || withoutPower.contains(to)) {
+            return Route.SILENT;
+        }
         return cuts.isEmpty() ? Route.OPEN : cuts.getOrDefault(new Way(from, to), Route.OPEN);
     }
 
     synchronized long drawLatencyMicros(String from, String to) {
-        return network.drawLatencyMicros(from, to);
+        return network.drawLatencyMicros(from, to) + distanceMicros(from, to);
+    }
+
+    synchronized void setDistance(Way way, long micros) {
+        distances.put(way, micros);
+    }
+
+    synchronized long distanceMicros(String from, String to) {
+        return distances.isEmpty() ? 0 : distances.getOrDefault(new Way(from, to), 0L);
+    }
+
+    synchronized void losePower(String name) {
+        withoutPower.add(name);
+    }
+
+    /** Returns whether the machine was without power. */
+    synchronized boolean restorePower(String name) {
+        return withoutPower.remove(name);
     }
 
     synchronized boolean drawLoss() {
