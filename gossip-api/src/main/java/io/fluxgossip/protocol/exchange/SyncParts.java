@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.protocol.broadcast.OverdueRequests;
 import io.fluxgossip.protocol.context.CoreContext;
-import io.fluxgossip.protocol.context.RttEstimator;
+import io.fluxgossip.protocol.context.RoundTrips;
 import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.topic.Topics;
@@ -11,7 +11,6 @@ import java.util.function.Function;
 /**
  * The parts of the core that the conversations with all peers share.
  *
- * @param roundTrips the round trips of the exchanges with all peers, from which the delay of retries is derived
  * @param missingWrites returns the table of an open topic
  */
 record SyncParts(
@@ -20,7 +19,7 @@ record SyncParts(
         ConnectionPool links,
         Membership membership,
         Sources sources,
-        RttEstimator roundTrips,
+        RoundTrips roundTrips,
         DivergedPeers divergedPeers,
         Function<String, MissingWrites> missingWrites,
         OverdueRequests overdueRequests) {}
