@@ -7,11 +7,13 @@ import io.fluxgossip.protocol.link.ConnectionPool;
 import io.fluxgossip.protocol.membership.Membership;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The parts of the core that the conversations with all peers share.
  *
  * @param missingWrites returns the table of an open topic
+ * @param rounds sends the round of an interval to a peer that is idle
  */
 record SyncParts(
         CoreContext context,
@@ -22,4 +24,5 @@ record SyncParts(
         RoundTrips roundTrips,
         DivergedPeers divergedPeers,
         Function<String, MissingWrites> missingWrites,
-        OverdueRequests overdueRequests) {}
+        OverdueRequests overdueRequests,
+        ObjLongConsumer<PeerSync> rounds) {}

@@ -127,9 +127,9 @@ class PeerSyncTest {
 
     @Test
     void roundsWaitForConnectionOncePerInterval() {
-        sync.deferRound(SECOND);
-        sync.deferRound(60 * SECOND);
-        sync.deferRound(SECOND);
+        sync.addRound(SECOND);
+        sync.addRound(60 * SECOND);
+        sync.addRound(SECOND);
 
         assertThat(sync.waitingRounds()).containsExactly(SECOND, 60 * SECOND);
         assertThat(sync.isQuiet()).isFalse();
