@@ -208,7 +208,9 @@ final class Collector {
 
         private void check() {
             poll.forget(member -> !quorumMembers.present().contains(member));
-            long lateMillis = Math.max(startMillis, poll.progressMillis()) + patienceMillis(topic.open);
+            long lateMillis = Math.max(startMillis, poll.progressMillis())
+                    + patienceMillis(topic.open)
+                    + router.longestRouteMillis();
             boolean isSettled =
                     poll.answers.values().stream().allMatch(answer -> answer == Receipt.HELD || answer.isRefusal());
             if (!isSettled && context.nowMillis() < lateMillis) {

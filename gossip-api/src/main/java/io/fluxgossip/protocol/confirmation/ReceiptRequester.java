@@ -114,7 +114,7 @@ public final class ReceiptRequester {
             if (writes.question == null && pushedUpTo >= writes.awaited.firstKey()) {
                 ReceiptRouter.Question question = writes.createQuestion(pushedUpTo);
                 question.onSentTo(link.peer());
-                writes.retry.runIn(router.answerMillis());
+                writes.retry.runIn(router.answerMillis(link.peer()));
                 return question.request;
             }
         }
@@ -190,7 +190,7 @@ public final class ReceiptRequester {
                 outbox.wake(member);
             } else if (question == null) {
                 createQuestion(Long.MAX_VALUE).send();
-                retry.runIn(router.answerMillis());
+                retry.runIn(router.answerMillis(member));
             }
         }
 
@@ -203,7 +203,7 @@ public final class ReceiptRequester {
             if (hasTriedBothRoutes || toSend.attempts() == 1) {
                 retryDelayMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryDelayMillis);
             }
-            retry.runIn(hasTriedBothRoutes ? retryDelayMillis / 2 : router.answerMillis());
+            retry.runIn(hasTriedBothRoutes ? retryDelayMillis / 2 : router.answerMillis(member));
         }
 
         void closeQuestion() {

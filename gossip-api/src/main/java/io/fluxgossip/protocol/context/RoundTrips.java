@@ -22,6 +22,9 @@ public final class RoundTrips {
     /** Longest timeout that one answer of a member can cause, since it may have waited for a pause or a transfer. */
     private static final long MAX_MEMBER_TIMEOUT_MILLIS = 2_000;
 
+    /** The longest round trip that the manual supports. */
+    private static final long MAX_DISTANCE_MILLIS = 600;
+
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final RttEstimator ofAllPeers = new RttEstimator(MIN_TIMEOUT_MILLIS, FIRST_TIMEOUT_MILLIS);
@@ -30,6 +33,10 @@ public final class RoundTrips {
     private static final class Times {
         long lastMillis;
         long shortestMillis = UNKNOWN;
+        long lastRelayedMillis = UNKNOWN;
+
+        /** The shorter of the last two times through a relay: one alone may include a dial, or a lost request. */
+        long relayedMillis;
     }
 
     /**
@@ -46,6 +53,13 @@ public final class RoundTrips {
         }
     }
 
+    /** Records the time from a question until the first answer of a member through a relay. */
+    public void onRelayedAnswer(NodeId member, long millis) {
+        Times times = byMember.computeIfAbsent(member, first -> new Times());
+        times.relayedMillis = Math.min(times.lastRelayedMillis, millis);
+        times.lastRelayedMillis = millis;
+    }
+
     /** Returns the time after which an answer of an average peer is probably lost. */
     public long timeoutMillis() {
         return ofAllPeers.timeoutMillis();
@@ -56,6 +70,17 @@ public final class RoundTrips {
         return timeoutAfter(lastMillis(peer));
     }
 
+    /**
+     * Returns the time after which the answer to a question about receipts is probably lost. It counts only what
+     * distance can explain: on a full line, a slow exchange says little about the next question.
+     */
+    public long questionTimeoutMillis(NodeId member, boolean isRelayed) {
+        Times times = byMember.get(member);
+        long directMillis = Math.min(MAX_DISTANCE_MILLIS, lastMillis(member));
+        long relayedMillis = isRelayed && times != null ? Math.min(2 * MAX_DISTANCE_MILLIS, times.relayedMillis) : 0;
+        return timeoutAfter(Math.max(directMillis, relayedMillis));
+    }
+
     private long timeoutAfter(long roundTripMillis) {
         return Math.max(timeoutMillis(), Math.min(MAX_MEMBER_TIMEOUT_MILLIS, roundTripMillis * 3 / 2));
     }
@@ -64,6 +89,15 @@ public final class RoundTrips {
     public long lastMillis(NodeId peer) {
         Times times = byMember.get(peer);
         return times == null ? 0 : times.lastMillis;
+    }
+
+    /** Returns the round trip to the farthest member, up to the longest that is supported. It visits all members. */
+    public long farthestMillis() {
+        long longestMillis = byMember.values().stream()
+                .mapToLong(times -> times.lastMillis)
+                .max()
+                .orElse(0);
+        return Math.min(MAX_DISTANCE_MILLIS, longestMillis);
     }
 
     /** Returns how much longer a peer's last answer has taken than its quickest one without entries, if it had one. */
