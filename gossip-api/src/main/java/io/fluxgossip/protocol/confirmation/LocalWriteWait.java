@@ -106,7 +106,10 @@ public final class LocalWriteWait implements Wait.Machine {
             boolean isWriterUp = quorumMembers.present().contains(version.origin());
             askHoldersMillis = wait.now() + (isWriterUp ? WRITER_PATIENCE_MILLIS : 0);
         }
-        if (inquiries.size() == 1 && wait.isDueElseWakeAt(askHoldersMillis)) {
+        // A member that is being dialled may be the writer, or the only one with the successor.
+        if (inquiries.size() == 1
+                && wait.isDueElseWakeAt(askHoldersMillis)
+                && !quorumMembers.isDiallingUnknownMember()) {
             inquiries.add(inquiryOf.apply(Quorum.HOLDERS, null));
         }
         for (StateQuorum inquiry : inquiries) {

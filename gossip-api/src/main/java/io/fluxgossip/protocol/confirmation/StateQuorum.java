@@ -102,8 +102,13 @@ final class StateQuorum implements Wait.Machine {
         return phase == Phase.JOINING && !quorumMembers.hasKnownAll();
     }
 
-    /** Gives up on unknown members. The known ones are asked directly, since a collector would answer for others. */
+    boolean isCollecting() {
+        return phase == Phase.COLLECTING;
+    }
+
+    /** Gives up on unknown members, and on collectors. The known members are asked directly. */
     void askKnownMembers() {
+        collection.close();
         phase = Phase.ASKING;
     }
 
@@ -153,9 +158,12 @@ final class StateQuorum implements Wait.Machine {
     boolean isAwaitingAliveMember() {
         return phase != Phase.ASKING
                 || quorumMembers.present().all().stream()
-                        .filter(quorumMembers::isAlive)
-                        .map(poll::answerOf)
-                        .anyMatch(answer -> answer != Receipt.HELD && !answer.isRefusal());
+                        .anyMatch(member -> quorumMembers.isAlive(member) && !hasAnswered(member));
+    }
+
+    /** Returns whether a member has confirmed or refused. */
+    boolean hasAnswered(NodeId member) {
+        return poll.answerOf(member) == Receipt.HELD || poll.answerOf(member).isRefusal();
     }
 
     @Override

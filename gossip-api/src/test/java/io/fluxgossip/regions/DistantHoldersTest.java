@@ -1,0 +1,143 @@
+package io.fluxgossip.regions;
+
+import static io.fluxgossip.fixtures.TestNodes.SPEC;
+import static io.fluxgossip.regions.Distances.FARTHEST;
+import static io.fluxgossip.regions.Distances.threeRegions;
+import static io.fluxgossip.regions.Distances.through;
+import static io.fluxgossip.regions.Distances.timeOf;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.MemberTopics;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+/** A new node waits for the members that only its peers know, for as long as it is worth dialling them. */
+class DistantHoldersTest {
+
+    private static final TopicSpec<String, String> RARE = SPEC.mode(Mode.async(ofMinutes(10)));
+
+    /** Lets each member write a key that no other one has yet. */
+    private static void writeOnEach(SimulatedCluster cluster, List<Topic<String, String>> holders) {
+        cluster.advance(ofSeconds(40));
+        holders.forEach(holder -> holder.put("k" + holders.indexOf(holder), "v").block());
+    }
+
+    private static Mono<Integer> keysWhenReady(Topic<String, String> topic) {
+        return topic.ready().then(Mono.fromSupplier(topic::size));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 9})
+    void nodeWhoseSeedLacksTheTopicIsReadyWithTheKeysOfDistantHolders(int members) {
+        expectAllKeysThroughASeedWithoutTheTopic(members);
+    }
+
+    @Test
+    @Tag("slow")
+    void nodeIsReadyWithTheKeysOf64HoldersAlthoughItsDialsTakeTurns() {
+        expectAllKeysThroughASeedWithoutTheTopic(64);
+    }
+
+    private static void expectAllKeysThroughASeedWithoutTheTopic(int members) {
+        try (SimulatedCluster cluster = threeRegions(members, "seed", "new")) {
+            List<Topic<String, String>> holders = cluster.topics(RARE);
+            GossipNode seed = cluster.add("seed");
+            writeOnEach(cluster, holders);
+
+            CompletableFuture<Integer> keys =
+                    keysWhenReady(cluster.add("new", through(seed)).topic(RARE)).toFuture();
+
+            cluster.runUntil(keys::isDone);
+            assertThat(keys).isCompletedWithValue(members);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000, 2_400, 2_600, 3_100})
+    void nodesThatStartInANewRegionAreReadyWithAllKeys(int millisApart) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, TestSeeds.one())) {
+            cluster.latency(List.of("n1", "n2", "n3"), List.of("a", "b"), FARTHEST);
+            cluster.node("n2").topic(SPEC).put("of n2", "v").block();
+            cluster.node("n3").topic(SPEC).put("of n3", "v").block();
+            GossipNode first = cluster.add("a", through(cluster.node("n1")));
+            CompletableFuture<Integer> ofFirst =
+                    keysWhenReady(first.topic(SPEC)).toFuture();
+            cluster.advance(ofMillis(millisApart));
+            Seeds both = Seeds.fixed(first.address(), cluster.node("n1").address());
+            CompletableFuture<Integer> ofSecond = keysWhenReady(
+                            cluster.add("b", node -> node.seeds(both)).topic(SPEC))
+                    .toFuture();
+
+            cluster.advance(ofSeconds(12));
+
+            assertThat(List.of(ofFirst, ofSecond))
+                    .allSatisfy(keys -> assertThat(keys).isCompletedWithValue(2));
+        }
+    }
+
+    @Test
+    void putIfAbsentKeepsTheValueOfAHolderWhoseHandshakeTakesSeconds() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Topic<String, String> holder = cluster.node("n2").topic(SPEC);
+            holder.put("k", "chosen").block();
+            cluster.advance(ofSeconds(10));
+            cluster.pause("n2", ofSeconds(3));
+
+            cluster.add("new").topic(SPEC).putIfAbsent("k", "default").subscribe();
+
+            cluster.runUntilConverged();
+            assertThat(holder.get("k")).isEqualTo("chosen");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false, 7", "40, false, 7", "3, true, 11"})
+    void silentMemberIsAwaitedUntilItIsSuspectedOrItsDialFails(int members, boolean isPatient, int seconds) {
+        Detection detection = isPatient ? Detection.patient() : Detection.probing();
+        try (SimulatedCluster cluster = SimulatedCluster.of(members, 1, node -> node.detection(detection))) {
+            cluster.topics(SPEC);
+            cluster.advance(ofSeconds(10));
+            Access.parts(cluster, ClusterHooks.class).losePower("n3");
+
+            assertThat(timeOf(cluster, cluster.add("new").topic(SPEC).ready()))
+                    .isBetween(ofSeconds(2), ofSeconds(seconds));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 36})
+    void newObserverGetsTheTopicsOfAllDistantMembers(int members) {
+        try (SimulatedCluster cluster = threeRegions(members, "o")) {
+            cluster.advance(ofSeconds(10));
+            GossipNode observer =
+                    cluster.add("o", node -> through(cluster.node("n3")).apply(node.observer()));
+
+            CompletableFuture<List<MemberTopics.Status>> answers = observer.topicsOfMembers()
+                    .map(MemberTopics::status)
+                    .collectList()
+                    .toFuture();
+
+            cluster.runUntil(answers::isDone);
+            assertThat(answers.join()).hasSize(members).containsOnly(MemberTopics.Status.REPORTED);
+        }
+    }
+}
