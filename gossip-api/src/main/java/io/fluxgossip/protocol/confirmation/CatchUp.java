@@ -172,6 +172,11 @@ abstract class CatchUp implements PeerState.Listener {
         return isFinal(receipt) ? Phase.DONE : Phase.COMPARING;
     }
 
+    /** Returns whether a peer has been required, or has answered. */
+    final boolean includes(NodeId id) {
+        return peers.containsKey(id);
+    }
+
     final boolean isDone(NodeId id) {
         Peer peer = peers.get(id);
         return peer != null && peer.phase == Phase.DONE;
