@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,5 +72,22 @@ class ModeSwitchesTest {
         first.resetMode(Scope.LOCAL).block();
         cluster.advance(ofMinutes(1));
         assertThat(cluster.topics(SPEC)).extracting(Topic::mode).containsExactly(Mode.sync(), OF_CLUSTER, OF_CLUSTER);
+    }
+
+    @Test
+    void deletesOutlastAWindowThatIsLongerThanTheirTtl() {
+        TopicSpec<String, String> spec = TestNodes.SPEC
+                .mode(Mode.sync(Duration.ofSeconds(30)).repairEvery(Duration.ofMinutes(10)))
+                .tombstoneTtl(Duration.ofSeconds(10));
+        try (SimulatedCluster three = SimulatedCluster.of(3, 1)) {
+            List<Topic<String, String>> copies = three.topics(spec);
+            copies.get(0).put("k", "v").block();
+            three.runUntilConverged();
+
+            copies.get(1).remove("k").block();
+            three.advance(Duration.ofSeconds(31));
+
+            assertThat(copies).extracting(Topic::size).containsOnly(0);
+        }
     }
 }
