@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** The test kit injects faults, advances virtual time, and gives the same run for the same seed. */
 class SimulatedClusterTest {
@@ -178,6 +181,20 @@ class SimulatedClusterTest {
             cluster.runUntilConverged();
 
             assertThat(flags).allMatch(topic -> topic.containsKey("k"));
+        }
+    }
+
+    @Test
+    void writeOfAStrictNodeWithinConcatMapAdvancesTimeOnlyUntilTheCheck() {
+        try (SimulatedCluster strict = SimulatedCluster.of(2, 1, NodeSpec::strict)) {
+            strict.topics(TestNodes.SPEC).get(0).put("k", "v").block();
+            Topic<String, String> unchecked = strict.add("new").topic(TestNodes.SPEC);
+            Duration start = strict.time();
+
+            Flux.range(0, 3).concatMap(key -> unchecked.put("k" + key, "v")).subscribe();
+
+            assertThat(unchecked.size()).isEqualTo(4);
+            assertThat(strict.time().minus(start)).isLessThan(Duration.ofSeconds(1));
         }
     }
 }
