@@ -65,7 +65,18 @@ enum Feature {
     /** All members subscribe to {@code staleAfter} of one topic that is written all the time. */
     STALENESS(35),
     /** Topics with keys have intervals of up to a minute, and members leave while all write and have a backlog. */
-    SLOW_MODES(10);
+    SLOW_MODES(10),
+    /** Members are in {@link io.fluxgossip.storm.Regions}, and those of the last one start together. */
+    REGIONS(25),
+    /** In half of the crashes the machine loses power, so that dials get no answer. */
+    SILENT_CRASHES(30),
+    /** A busy topic in fast async mode competes with one in slow async mode. */
+    TWO_INTERVALS(6),
+    /** The slow mode has a window of up to a minute and rare repairs, and the retention is short. */
+    LONG_WINDOWS(2),
+    PATIENT_DETECTION(5),
+    /** The topic that is written during a leave has tens of thousands of keys. */
+    LARGE_TOPIC(1);
 
     /** Share of the seeds that have the feature, in percent. */
     final int percent;

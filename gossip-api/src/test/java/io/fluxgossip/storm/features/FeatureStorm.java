@@ -123,6 +123,9 @@ public final class FeatureStorm implements LongConsumer {
         if (world.plan.has(Feature.STALENESS) && !world.plan.has(Feature.BUDGETS)) {
             world.checkers.add(new StalenessChecker(world));
         }
+        if (world.plan.has(Feature.TWO_INTERVALS) && !world.plan.has(Feature.BUDGETS)) {
+            world.checkers.add(new IntervalChecker(world));
+        }
         if (world.plan.has(Feature.EVENTS)) {
             world.checkers.add(new EventChecker(world));
         }

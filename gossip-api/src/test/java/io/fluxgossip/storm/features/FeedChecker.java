@@ -138,7 +138,7 @@ final class FeedChecker implements Checker {
                 "feed: is read without the right",
                 instance::toString));
         List<Sent> due = onTheirWay.stream()
-                .filter(sent -> world.now() - sent.at >= PROMPT)
+                .filter(sent -> world.now() - sent.at >= PROMPT + world.roundTrips(3))
                 .toList();
         onTheirWay.removeAll(due);
         for (Sent sent : due) {

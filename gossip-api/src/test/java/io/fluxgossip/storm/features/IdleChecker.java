@@ -131,7 +131,9 @@ final class IdleChecker {
             String kind =
                     world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
             holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
-            holds.put("idle: too many messages", grown.applyAsLong("messages") <= 2 * 1.5 * exchanges);
+            // "Beyond 500 ms, probes time out before their answers arrive, and are repeated."
+            double messagesPerExchange = world.roundTrips(1) > 500 ? 5 : 3;
+            holds.put("idle: too many messages", grown.applyAsLong("messages") <= messagesPerExchange * exchanges);
 
             // "An idle cluster opens few connections"
             holds.put("idle: too many dials", grown.applyAsLong("dials") <= exchanges / 4);

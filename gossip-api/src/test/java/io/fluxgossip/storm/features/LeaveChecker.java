@@ -2,12 +2,14 @@ package io.fluxgossip.storm.features;
 
 import static java.time.Duration.ofMillis;
 
+import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.storm.SteadyWrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
 
 /**
  * Checks that a leave among reachable members with room ends in time. With slow modes, all members also write during
@@ -15,24 +17,34 @@ import java.util.stream.Stream;
  */
 final class LeaveChecker implements Checker {
 
-    /** Time in milliseconds that a leave must stay below. */
+    /** Time in milliseconds that a leave must stay below within a region. */
     static final int LIMIT = 5_000;
 
     private final World world;
     private final boolean isBusy;
+
+    /** Number of keys that the first member writes at its start. */
+    private final int keys;
+
     private final TopicSpec<String, byte[]> spec;
     private final Map<Instance, SteadyWrites> writesDuringLeave = new HashMap<>();
 
     LeaveChecker(World world) {
         this.world = world;
-        isBusy = world.plan.has(Feature.SLOW_MODES) && !world.plan.has(Feature.BUDGETS);
+        keys = world.plan.has(Feature.LARGE_TOPIC) ? 10_000 * (2 + world.plan.choose("large topic", 3)) : 0;
+        isBusy = (world.plan.has(Feature.SLOW_MODES) || keys > 0) && !world.plan.has(Feature.BUDGETS);
         spec = world.plan.slowMode().map(SteadyWrites.SPEC::mode).orElse(SteadyWrites.SPEC);
     }
 
     @Override
     public void open(Instance instance) {
         if (isBusy && !instance.isObserver()) {
-            instance.topics.put(spec.name(), instance.node.topic(spec));
+            Topic<String, byte[]> topic = instance.node.topic(spec);
+            instance.topics.put(spec.name(), topic);
+            if (world.starts == 1 && keys > 0) {
+                topic.putAll(Flux.range(0, keys).map(key -> Map.entry("k" + key, new byte[1])))
+                        .subscribe(null, closed -> {});
+            }
         }
     }
 
@@ -52,7 +64,7 @@ final class LeaveChecker implements Checker {
     }
 
     private boolean isUndisturbedSince(long time) {
-        return Math.max(world.disturbedAt, world.crashedAt) < time - World.SPREAD
+        return Math.max(world.disturbedAt, world.crashedAt) < time - world.plan.ofDetection(World.SPREAD)
                 && world.clockJumps == 0
                 && world.members().stream().noneMatch(Instance::isJoining);
     }
@@ -74,7 +86,11 @@ final class LeaveChecker implements Checker {
                 Stream.of(Feature.LIMITS, Feature.BUDGETS, Feature.RIGHTS).anyMatch(world.plan::has)
                         || !world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
                         || (world.plan.has(Feature.DURABLE) && world.plan.has(Feature.DISK_FAULTS));
-        world.check(mayWait || world.now() - since < LIMIT, "leave: is late", () -> leaver + " began at " + since);
+        // "A handover compares 4,096 keys in a round trip", and does so again after the last writes.
+        long limit = LIMIT
+                + world.roundTrips(24)
+                + 2L * keys / 4_096 * (world.roundTrips(1) + 2L * world.plan.localLatency());
+        world.check(mayWait || world.now() - since < limit, "leave: is late", () -> leaver + " began at " + since);
         if (writes != null && !mayWait) {
             world.check(
                     receivers.stream()

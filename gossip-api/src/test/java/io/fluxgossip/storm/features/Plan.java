@@ -1,6 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
@@ -36,8 +37,11 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
                 features.add(feature);
             }
         }
+        if (features.contains(Feature.LONG_WINDOWS)) {
+            features.addAll(List.of(Feature.SLOW_MODES, Feature.SHORT_RETENTION));
+        }
         if (features.contains(Feature.LARGE_CLUSTER)) {
-            features.remove(Feature.FEW_LINKS);
+            features.removeAll(List.of(Feature.FEW_LINKS, Feature.TWO_INTERVALS, Feature.LARGE_TOPIC));
             members = LARGE_MEMBERS > 0
                     ? LARGE_MEMBERS + choose(seed, "members", LARGE_MEMBERS + 1)
                     : 18 + choose(seed, "members", 5);
@@ -61,9 +65,24 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
     /** Returns the mode in which the topics with keys start, if that is a slow one. */
     Optional<Mode> slowMode() {
-        return has(Feature.SLOW_MODES)
-                ? Optional.of(SlowModes.ALL.get(choose("slow mode", SlowModes.ALL.size())))
-                : Optional.empty();
+        List<Mode> modes = has(Feature.LONG_WINDOWS) ? SlowModes.LONG_WINDOWS : SlowModes.ALL;
+        return has(Feature.SLOW_MODES) ? Optional.of(modes.get(choose("slow mode", modes.size()))) : Optional.empty();
+    }
+
+    /** Returns the largest latency of a message within a region, in milliseconds. */
+    int localLatency() {
+        return 1 + choose("latency", 50);
+    }
+
+    Regions regions() {
+        return has(Feature.REGIONS)
+                ? Regions.draw(new SplittableRandom(choose("regions", Integer.MAX_VALUE)), localLatency())
+                : Regions.none();
+    }
+
+    /** Stretches a time that suffices for the default detection of failures to that of this plan. */
+    long ofDetection(long millis) {
+        return has(Feature.PATIENT_DETECTION) ? 6 * millis : millis;
     }
 
     /** Stretches a time that suffices for intervals of 2 s to the interval of the slow mode. */
@@ -115,6 +134,7 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
         List<Step> draw() {
             write(random.nextInt(12));
             replaceSomeMembers();
+            startRegion();
             for (int left = random.nextInt(20, 70); left > 0; left--) {
                 switch (random.nextInt(70)) {
                     case 0 -> rollingUpdate();
@@ -170,13 +190,32 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
 
         /** Lets members leave before the first fault, when nothing excuses a slow or incomplete handover. */
         private void replaceSomeMembers() {
-            for (int left = 3; plan.has(Feature.SLOW_MODES) && left > 0; left--) {
+            for (int left = 3; (plan.has(Feature.SLOW_MODES) || plan.has(Feature.LARGE_TOPIC)) && left > 0; left--) {
                 int node = member();
                 add(Action.LEAVE, node);
                 steps.add(Step.waiting(LeaveChecker.LIMIT));
                 add(Action.START, node);
                 write(4);
                 waitUpTo(15_000);
+            }
+        }
+
+        /** Lets the members of the last region start together, before a fault can excuse a missing write. */
+        private void startRegion() {
+            if (plan.has(Feature.REGIONS)) {
+                Regions regions = plan.regions();
+                List<Integer> region = IntStream.rangeClosed(1, plan.members)
+                        .filter(node -> regions.regionOf(node) == regions.last())
+                        .boxed()
+                        .toList();
+                region.forEach(node -> add(Action.LEAVE, node));
+                steps.add(Step.waiting(20_000));
+                for (int node : region) {
+                    write(2);
+                    add(Action.START, node);
+                    waitUpTo(3_000);
+                }
+                waitUpTo(10_000);
             }
         }
 

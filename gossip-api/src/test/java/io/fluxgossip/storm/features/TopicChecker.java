@@ -160,8 +160,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                         .flatMap(member -> lastShown.getOrDefault(member, List.of()).stream())
                         .anyMatch(write -> write.lifetime > 0)
                 || writes.stream()
-                        .anyMatch(write ->
-                                write.lifetime > 0 && world.now() < write.at + write.lifetime + EXPIRY_TOLERANCE);
+                        .anyMatch(write -> write.lifetime > 0
+                                && world.now() < write.appliedAt + write.lifetime + EXPIRY_TOLERANCE);
     }
 
     /** Checks the members that may be full by writing a new key: one that accepts it had room for what it lacks. */
@@ -212,7 +212,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         if (plan.has(Feature.LIMITS)) {
             world.log(instance + " opens " + name + " with maxKeys " + maxKeys(instance));
         }
-        topic.ready().subscribe(null, closed -> {}, () -> onReady(instance, before));
+        List<Instance> established =
+                before.keySet().stream().filter(world::isKnownToAll).toList();
+        topic.ready().subscribe(null, closed -> {}, () -> onReady(instance, before, established));
     }
 
     /** "Writes to a topic that can be held back wait for its check, which takes as long as fetching the topic." */
@@ -220,8 +222,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         return world.isStrict() && !ready.contains(instance);
     }
 
-    /** "Completes when this node holds what the other members held when it opened the topic". */
-    private void onReady(Instance instance, Map<Instance, List<Write>> before) {
+    /**
+     * "Completes when this node holds what the other members held when it opened the topic".
+     *
+     * @param established the holders that count although the node has not met them, since its peers know them
+     */
+    private void onReady(Instance instance, Map<Instance, List<Write>> before, List<Instance> established) {
         ready.add(instance);
         // "Every connected member has to answer. In a cluster with more nodes than maxLinks not all members are
         // connected, so a write that another member made a moment ago may still be missing."
@@ -231,7 +237,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         }
         before.forEach((member, held) -> {
             // "A topic that is equally full on both blocks no start"
-            boolean counts = member.isUp() && !member.isLeaving && instance.hasListed(member, world.now());
+            boolean isKnown = instance.hasListed(member, world.now())
+                    || (established.contains(member) && !instance.listedSince.isEmpty());
+            boolean counts = member.isUp() && !member.isLeaving && isKnown;
             if (counts && Stream.of(instance, member).anyMatch(one -> hasRoom(one) && !isFull(one))) {
                 held.forEach(write -> expect(instance, write, "ready without a write"));
             }
@@ -253,8 +261,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         Instance writer = write.writer;
         writes.add(write);
         world.log(name + ": " + write);
+        boolean mayWait = mayWriteAfterFetching(writer);
         call.subscribe(
                 version -> {
+                    if (mayWait) {
+                        write.appliedAt = world.now();
+                    }
                     write.version = version;
                     // "A write can be read at once." With eachWrite it completes "when it is on disk".
                     confirmed(writer, write, "own write not readable");
@@ -319,7 +331,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     /** Whether the write must have expired or lost its owner on all nodes. */
     final boolean mustHaveEnded(Write write) {
         // "Each node counts the remaining time", so the time that a message is held up on its way adds to it.
-        long latest = write.at + write.lifetime + tolerance() + world.delays - write.delaysBefore;
+        long latest = write.appliedAt
+                + write.lifetime
+                + tolerance()
+                + world.roundTrips(2)
+                + world.delays
+                - write.delaysBefore;
         return (write.lifetime > 0 && world.now() > latest)
                 || (write.isOwned && !write.writer.isUp() && world.calmFor() > World.SPREAD);
     }

@@ -9,6 +9,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSettings;
+import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
@@ -17,6 +18,8 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
+import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.features.Step.Action;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -37,6 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** The cluster of a run with its faults, and the record of those faults. Times are virtual milliseconds. */
 final class World implements AutoCloseable {
@@ -65,6 +69,7 @@ final class World implements AutoCloseable {
 
     final Plan plan;
     final SimulatedCluster cluster;
+    final Regions regions;
     final List<Checker> checkers = new ArrayList<>();
 
     /** The first violation of each kind. */
@@ -122,7 +127,15 @@ final class World implements AutoCloseable {
         this.trace = trace;
         cluster = SimulatedCluster.of(1, plan.seed());
         cluster.crash("n1"); // it starts again with settings of its own
-        cluster.latency(ofMillis(1), ofMillis(1 + plan.choose("latency", 50)));
+        cluster.latency(ofMillis(1), ofMillis(plan.localLatency()));
+        regions = plan.regions();
+        IntStream.rangeClosed(0, plan.members())
+                .forEach(number -> regions.place(cluster, Step.nameOf(number), regions.regionOf(number)));
+    }
+
+    /** Returns the milliseconds of so many of the longest round trips between regions; 0 in a single region. */
+    long roundTrips(long number) {
+        return regions.roundTrips(number).toMillis();
     }
 
     long now() {
@@ -282,7 +295,7 @@ final class World implements AutoCloseable {
 
     private void performOn(Instance instance, Step step) {
         if (step.action() == Action.CRASH) {
-            crash(instance);
+            crash(instance, plan.has(Feature.SILENT_CRASHES) && step.amount() % 2 == 0);
             return;
         }
         if (instance.isLeaving) {
@@ -357,9 +370,11 @@ final class World implements AutoCloseable {
         if (plan.has(Feature.LARGE_CLUSTER) && Plan.LARGE_MEMBERS == 0) {
             spec = spec.maxLinks(8);
         }
-        if (plan.has(Feature.SHORT_RETENTION)) {
-            spec = spec.detection(Detection.probing().withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4))));
-        }
+        Detection detection = plan.has(Feature.PATIENT_DETECTION) ? Detection.patient() : Detection.probing();
+        spec = spec.detection(
+                plan.has(Feature.SHORT_RETENTION)
+                        ? detection.withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4)))
+                        : detection);
         if (plan.has(Feature.BUDGETS)) {
             spec = spec.heapBudget(8_000
                     + 4_000L * plan.choose("budget" + plan.choose("equal budgets", 2) * number, 8));
@@ -413,11 +428,15 @@ final class World implements AutoCloseable {
         });
     }
 
-    private void crash(Instance instance) {
+    private void crash(Instance instance, boolean isSilent) {
         instance.hasCrashed = true;
         crashedAt = now();
         disk(instance.number).crash(instance.name);
-        cluster.crash(instance.name);
+        if (isSilent) {
+            Access.parts(cluster, ClusterHooks.class).losePower(instance.name);
+        } else {
+            cluster.crash(instance.name);
+        }
         if (plan.has(Feature.WIPED_DISKS)) {
             disks.remove(instance.number);
         }
@@ -562,6 +581,13 @@ final class World implements AutoCloseable {
             }
         }
         checkers.forEach(Checker::observe);
+    }
+
+    /** Whether a member has joined, and all others that have joined list it. */
+    boolean isKnownToAll(Instance member) {
+        return !member.isJoining()
+                && members().stream()
+                        .allMatch(other -> other.equals(member) || other.isJoining() || other.hasListed(member, now()));
     }
 
     private boolean areAllListed(List<Instance> nodes) {

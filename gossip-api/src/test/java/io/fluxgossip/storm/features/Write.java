@@ -22,6 +22,9 @@ final class Write {
     /** The lifetime; 0 without one. */
     long lifetime;
 
+    /** When the lifetime has begun at the latest: at the call, unless the write has waited for a check of its topic. */
+    long appliedAt;
+
     boolean isOwned;
 
     /** Whether the call has failed with an error that says that nothing was written. */
@@ -38,6 +41,7 @@ final class Write {
         this.key = key;
         this.value = value;
         this.at = world.now();
+        this.appliedAt = at;
         this.delaysBefore = world.delays;
     }
 
