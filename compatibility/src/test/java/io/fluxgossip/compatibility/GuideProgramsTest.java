@@ -28,6 +28,7 @@ class GuideProgramsTest {
                 "singleton",
                 "counters",
                 "stale-prices",
+                "regions",
                 "from-redis"
             })
     void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {

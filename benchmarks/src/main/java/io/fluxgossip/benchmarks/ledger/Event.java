@@ -77,7 +77,9 @@ public enum Event {
     ZONES(cluster -> Zones.steady(cluster, /* areNamed= */ true), 6, 30, 90),
     ZONES_UNNAMED(cluster -> Zones.steady(cluster, /* areNamed= */ false), 6, 30, 90),
     ZONES_ROLLING_UPDATE(Zones::rollingUpdate, 6, 30, 90),
-    ZONES_RELAY_LOST(Zones::relayLost, 6, 30, 90);
+    ZONES_RELAY_LOST(Zones::relayLost, 6, 30, 90),
+    REGIONS_SYNC(cluster -> Regions.measure(cluster, Mode.sync()), 6, 30),
+    REGIONS_ASYNC(cluster -> Regions.measure(cluster, Scenarios.ASYNC), 6, 30);
 
     private final boolean hasFault;
     private final Consumer<MeteredCluster> scenario;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -131,6 +132,12 @@ public final class Ledger {
                 (figure, values) -> values.forEach((nodes, value) -> consumer.accept(run, figure, nodes, value))));
     }
 
+    /** Returns a figure of a run among this many nodes; empty if it is not recorded. */
+    Optional<BigDecimal> valueOf(Run run, String figure, int nodes) {
+        return Optional.ofNullable(
+                runs.getOrDefault(run, Map.of()).getOrDefault(figure, Map.of()).get(nodes));
+    }
+
     /** Adds the values of another ledger. They replace values of the same run, figure and size. */
     public void putAll(Ledger other) {
         other.forEach(this::put);
@@ -140,10 +147,7 @@ public final class Ledger {
     public List<String> excessesOver(Ledger recorded) {
         List<String> excesses = new ArrayList<>();
         forEach((run, figure, nodes, value) -> {
-            BigDecimal before = recorded.runs
-                    .getOrDefault(run, Map.of())
-                    .getOrDefault(figure, Map.of())
-                    .get(nodes);
+            BigDecimal before = recorded.valueOf(run, figure, nodes).orElse(null);
             if (before == null || value.doubleValue() > limitOf(before)) {
                 excesses.add(run + ", " + nodes + " nodes: " + figure + " is " + value
                         + (before == null ? ", and not recorded" : ", recorded " + before));
