@@ -175,7 +175,13 @@ final class IdleChecker {
                 .filter(topic ->
                         !topic.mode().pushes() && world.topologyOf(topic.name()).isPresent())
                 .map(topic -> topic.mode().interval());
-        return Stream.concat(areIntervalsEqual ? intervals.distinct() : intervals, visits)
+        // It visits a random holder "in one of two" rounds while "a neighbour is not connected".
+        Stream<Duration> detours = instance.topics.values().stream()
+                .filter(topic -> world.plan.has(Feature.FEW_LINKS)
+                        && world.topologyOf(topic.name()).isPresent())
+                .map(topic -> topic.mode().interval().multipliedBy(2));
+        return Stream.of(areIntervalsEqual ? intervals.distinct() : intervals, visits, detours)
+                .flatMap(kind -> kind)
                 .mapToDouble(interval -> 1_000.0 / interval.toMillis())
                 .sum();
     }
