@@ -10,8 +10,10 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MemberTopics;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -106,6 +108,58 @@ class DistantHoldersTest {
 
             cluster.runUntilConverged();
             assertThat(holder.get("k")).isEqualTo("chosen");
+        }
+    }
+
+    @Test
+    void strictNodeThatCannotReadATopicOverwritesNothingAlthoughADialGetsNoAnswer() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
+            Topic<String, String> holder = cluster.topics(SPEC).get(0);
+            List.of("k", "l", "m", "n", "o")
+                    .forEach(key -> holder.put(key, "chosen").block());
+            cluster.advance(ofSeconds(20));
+            GossipNode strict = cluster.add("new", NodeSpec::strict);
+            cluster.cutSilently(List.of("new"), List.of("n4"));
+
+            CompletableFuture<?> written = strict.topic(
+                            TopicSpec.of(SPEC.name(), Codec.utf8(), Codec.json(Integer.class)))
+                    .put("k", 42)
+                    .toFuture();
+            cluster.advance(ofSeconds(30));
+
+            assertThat(written).isCompletedExceptionally();
+            assertThat(holder.get("k")).isEqualTo("chosen");
+        }
+    }
+
+    @Test
+    void observerThatReachesOnlyItsSeedWaitsForTheOthersOnce() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
+            cluster.topics(SPEC).get(2).put("k", "v").block();
+            cluster.advance(ofSeconds(20));
+            GossipNode observer = cluster.add("new", NodeSpec::observer);
+            cluster.cutSilently(List.of("new"), List.of("n2", "n3", "n4"));
+
+            CompletableFuture<Integer> keys = observer.topicsOfMembers()
+                    .then(Mono.defer(() -> keysWhenReady(observer.topic(SPEC))))
+                    .toFuture();
+
+            assertThat(cluster.runUntil(keys::isDone)).isLessThan(ofSeconds(6));
+            assertThat(keys).isCompletedWithValue(1);
+        }
+    }
+
+    @Test
+    void establishedNodeDoesNotWaitForANewcomerThatItCannotDial() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
+            cluster.advance(ofSeconds(20));
+            cluster.add("new");
+            cluster.cutSilently(List.of("new"), List.of("n2"));
+            cluster.advance(ofMillis(1_500));
+
+            CompletableFuture<?> ready = cluster.node("n2").topic(SPEC).ready().toFuture();
+
+            assertThat(cluster.runUntil(ready::isDone)).isLessThan(ofSeconds(2));
         }
     }
 

@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.util.Logger;
@@ -40,8 +42,8 @@ public final class ParkedCalls {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Longest time for which writes wait for checks without a pause. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    /** Longest time for which writes wait for checks without a pause, apart from the dials that readiness awaits. */
+    private static final int MAX_WAIT_SECONDS = 10;
 
     /** Total time of the parked updates after which the calls behind them keep only the order of their threads. */
     private static final long MAX_UPDATE_MILLIS = 1_000;
@@ -59,6 +61,7 @@ public final class ParkedCalls {
     private record Parked(long number, OfTopic topic, Object caller, Consumer<Parked> resume) {}
 
     private final Loop loop;
+    private final Callable<Boolean> isDiscovering;
 
     /** The parked calls of each topic and of each caller, oldest first. No queue is empty. */
     private final Map<Object, Set<Parked>> queues = new LinkedHashMap<>();
@@ -81,8 +84,10 @@ public final class ParkedCalls {
     private volatile boolean hasParkedCalls;
     private volatile boolean hasStoppedWaiting;
 
-    public ParkedCalls(Loop loop) {
+    /** @param isDiscovering is called within the loop; see {@code GossipCore.isDiscovering} */
+    public ParkedCalls(Loop loop, Callable<Boolean> isDiscovering) {
         this.loop = loop;
+        this.isDiscovering = isDiscovering;
     }
 
     /** Returns the caller among whose calls one of this thread keeps its place. */
@@ -219,7 +224,7 @@ public final class ParkedCalls {
     private Parked park(OfTopic topic, Object caller, Consumer<Parked> resume) {
         if (topic.isUnchecked()) {
             if (awaited.isEmpty()) {
-                deadline = loop.schedule(this::onDeadline, MAX_WAIT.toMillis());
+                deadline = endOfWait().subscribe(due -> onDeadline(), closed -> {});
             }
             awaited.add(topic);
             isAwaitingChecks = true;
@@ -290,11 +295,19 @@ public final class ParkedCalls {
         });
     }
 
+    private Mono<Boolean> endOfWait() {
+        return Flux.interval(Duration.ofSeconds(1), loop.timers())
+                .onBackpressureDrop()
+                .concatMap(second -> loop.background().internalCall(isDiscovering))
+                .filter(awaitsDial -> !awaitsDial)
+                .elementAt(MAX_WAIT_SECONDS - 1);
+    }
+
     private void onDeadline() {
         LOG.warn(
                 "{}: writes have waited {} s for the check of their topics (strict), and are applied without it",
                 loop.id().name(),
-                MAX_WAIT.toSeconds());
+                MAX_WAIT_SECONDS);
         stopWaiting();
     }
 
