@@ -148,6 +148,77 @@ tests:
               troubleshooting: Memory is full
       - {eval_time: 16m, alertname: GossipWritesRefused, exp_alerts: []}
 
+  - name: failed scrapes do not bring back an old event
+    interval: 1m
+    input_series:
+      - series: flux_gossip_unreadable_entries_total{job="shop", node="a", topic="flags"}
+        values: 0x4 5x60 stale _x2 5x20 stale _x14 5x20
+      - series: flux_gossip_writes_refused_total{job="shop", node="a", topic="flags", limit="maxKeys"}
+        values: 0x4 5x60 stale _x2 5x20 stale _x14 5x20
+    alert_rule_test:
+      - {eval_time: 70m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 72m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 73m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 74m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 106m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 108m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 70m, alertname: GossipWritesRefused, exp_alerts: []}
+      - {eval_time: 72m, alertname: GossipWritesRefused, exp_alerts: []}
+      - {eval_time: 73m, alertname: GossipWritesRefused, exp_alerts: []}
+      - {eval_time: 74m, alertname: GossipWritesRefused, exp_alerts: []}
+      - {eval_time: 106m, alertname: GossipWritesRefused, exp_alerts: []}
+      - {eval_time: 108m, alertname: GossipWritesRefused, exp_alerts: []}
+
+  - name: a restarted process that reaches its earlier count is new
+    interval: 1m
+    input_series:
+      - series: flux_gossip_unreadable_entries_total{job="shop", instance="i", node="a", topic="flags"}
+        values: 0x4 5x60 stale _x9 5x20
+      - series: flux_gossip_writes_refused_total{job="shop", instance="i", node="a", topic="flags", limit="maxKeys"}
+        values: 0x4 5x60 stale _x9 5x20
+      - series: process_start_time_seconds{job="shop", instance="i"}
+        values: 0x65 stale _x9 4500x20
+    alert_rule_test:
+      - eval_time: 78m
+        alertname: GossipEntriesUnreadable
+        exp_alerts:
+          - exp_labels: {job: shop, instance: i, node: a, topic: flags, severity: warning}
+            exp_annotations:
+              summary: "shop: a cannot read entries of flags"
+              troubleshooting: A value is missing or wrong
+      - eval_time: 78m
+        alertname: GossipWritesRefused
+        exp_alerts:
+          - exp_labels: {job: shop, instance: i, node: a, topic: flags, limit: maxKeys, severity: critical}
+            exp_annotations:
+              summary: "shop: a refuses writes to flags (maxKeys)"
+              troubleshooting: Memory is full
+      - {eval_time: 85m, alertname: GossipEntriesUnreadable, exp_alerts: []}
+      - {eval_time: 85m, alertname: GossipWritesRefused, exp_alerts: []}
+
+  - name: an event while the scrapes fail counts afterwards
+    interval: 1m
+    input_series:
+      - series: flux_gossip_unreadable_entries_total{job="shop", node="a", topic="flags"}
+        values: 0x9 stale _x9 5x20
+      - series: flux_gossip_writes_refused_total{job="shop", node="a", topic="flags", limit="maxKeys"}
+        values: 0x9 stale _x9 5x20
+    alert_rule_test:
+      - eval_time: 22m
+        alertname: GossipEntriesUnreadable
+        exp_alerts:
+          - exp_labels: {job: shop, node: a, topic: flags, severity: warning}
+            exp_annotations:
+              summary: "shop: a cannot read entries of flags"
+              troubleshooting: A value is missing or wrong
+      - eval_time: 22m
+        alertname: GossipWritesRefused
+        exp_alerts:
+          - exp_labels: {job: shop, node: a, topic: flags, limit: maxKeys, severity: critical}
+            exp_annotations:
+              summary: "shop: a refuses writes to flags (maxKeys)"
+              troubleshooting: Memory is full
+
   - name: a node with a partial topic refuses connections
     interval: 1m
     input_series:
