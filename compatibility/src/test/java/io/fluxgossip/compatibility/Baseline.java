@@ -25,10 +25,14 @@ public record Baseline(String commit) {
         return lines("baselines.txt").map(Baseline::new).toList();
     }
 
+    static Baseline newest() {
+        List<Baseline> all = all();
+        return all.get(all.size() - 1);
+    }
+
     /** Returns all baselines, or only the oldest and the newest with {@code -Dgossip.oldestAndNewest=true}. */
     public static List<Baseline> inMixedClusters() {
-        List<Baseline> all = all();
-        return Boolean.getBoolean("gossip.oldestAndNewest") ? List.of(all.get(0), all.get(all.size() - 1)) : all;
+        return Boolean.getBoolean("gossip.oldestAndNewest") ? List.of(all().get(0), newest()) : all();
     }
 
     /** Returns the baselines of {@link #inMixedClusters} without the first three, which lack these features. */

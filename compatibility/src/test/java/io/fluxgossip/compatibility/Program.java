@@ -31,18 +31,23 @@ final class Program {
      * @param input the text for its standard input
      */
     static Result java(String input, String... arguments) {
-        return run(
-                input,
-                Stream.concat(Stream.of(ChildJvm.JAVA.toString(), QUICK_COMPILER), Stream.of(arguments))
-                        .toList());
+        return run(input, javaCommand(arguments));
+    }
+
+    static List<String> javaCommand(String... arguments) {
+        return Stream.concat(Stream.of(ChildJvm.JAVA.toString(), QUICK_COMPILER), Stream.of(arguments))
+                .toList();
     }
 
     /** Runs any command until it ends. */
     static Result run(String input, List<String> command) {
+        return run(input, new ProcessBuilder(command));
+    }
+
+    static Result run(String input, ProcessBuilder program) {
         try {
             Path printed = Files.createTempFile("program", ".log");
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
+            Process process = program.redirectErrorStream(true)
                     .redirectOutput(printed.toFile())
                     .start();
             try (OutputStream in = process.getOutputStream()) {
@@ -50,7 +55,7 @@ final class Program {
             }
             if (!process.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException(command + " has not ended after " + LONGEST_SECONDS + " s");
+                throw new IllegalStateException(program.command() + " has not ended after " + LONGEST_SECONDS + " s");
             }
             List<String> lines = new ArrayList<>(Files.readAllLines(printed));
             Files.delete(printed);

@@ -53,6 +53,10 @@ class StoredDataTest {
 
     /** Starts a node with this file and without seeds, and reads all topics. */
     private Content read(String name) {
+        return read(directory, name);
+    }
+
+    private static Content read(Path directory, String name) {
         try (GossipNode node = RSocketGossip.cluster("released")
                 .name(name)
                 .node(spec -> spec.storage(MvStorage.in(directory)))
@@ -108,6 +112,30 @@ class StoredDataTest {
         assertThat(succeed("-jar", Build.COMMAND_LINE.toString(), "replay", recording.toString()))
                 .isNotEmpty()
                 .hasSameSizeAs(succeed("-jar", jar, "replay", recording.toString()));
+    }
+
+    /** Earlier versions passed the name to H2, which has stored the data where it expands that name to. */
+    @ParameterizedTest
+    @ValueSource(strings = {"~/data", "file:HOME/data"})
+    @NeedsBaselines
+    @Tag("api-and-data")
+    void storeOfABaselineIsFoundUnderANameThatH2Rewrites(String form) throws IOException {
+        String name = form.replace("HOME", directory.toString());
+        String home = "-Duser.home=" + directory;
+        String baselineJar = Baseline.newest().file("gossip.jar").toString();
+        String program = DATA.resolve("WriteData.java").toAbsolutePath().toString();
+        Files.createDirectory(directory.resolve("data"));
+        // The baseline also makes a folder with the literal name, in its working directory.
+        Program.Result written = Program.run(
+                "",
+                new ProcessBuilder(Program.javaCommand(home, "-cp", baselineJar, program, name))
+                        .directory(directory.toFile()));
+        assertThat(written.exit()).as(String.join("\n", written.lines())).isZero();
+
+        assertThat(succeed(home, "-jar", Build.COMMAND_LINE.toString(), "store", "--dump", name + "/n1.mv"))
+                .filteredOn(line -> line.startsWith("{\"topic\":\"plain\""))
+                .hasSize(written().plain().size());
+        assertThat(read(Path.of("file:" + directory.resolve("data")), "n1")).isEqualTo(written());
     }
 
     /** An update can be rolled back. */
