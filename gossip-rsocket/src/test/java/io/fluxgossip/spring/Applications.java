@@ -19,6 +19,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.http.client.ReactorResourceFactory;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.resources.LoopResources;
 
@@ -94,6 +95,19 @@ public final class Applications {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     public static class Everything {}
+
+    /** Event loops for one application. Closing it would otherwise stop the web servers of the others. */
+    @Configuration(proxyBeanMethods = false)
+    public static class OwnEventLoops {
+
+        @Bean
+        ReactorResourceFactory loops() {
+            ReactorResourceFactory own = new ReactorResourceFactory();
+            own.setUseGlobalResources(false);
+            own.setShutdownQuietPeriod(Duration.ZERO);
+            return own;
+        }
+    }
 
     /** One topic. */
     @Configuration(proxyBeanMethods = false)

@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -19,8 +20,14 @@ import org.springframework.core.env.Environment;
 public final class GossipRefreshAutoConfiguration {
 
     @Bean
+    ApplicationStart gossipApplicationStart(ApplicationContext context) {
+        return new ApplicationStart(context);
+    }
+
+    @Bean
     GossipRefreshEndpoint gossipRefreshEndpoint(
-            GossipNode node, Environment environment, ApplicationEventPublisher events) {
-        return new GossipRefreshEndpoint(node, environment.getProperty("spring.application.name", ""), events);
+            GossipNode node, Environment environment, ApplicationEventPublisher events, ApplicationStart start) {
+        return new GossipRefreshEndpoint(
+                node, environment.getProperty("spring.application.name", ""), events, start.whenEnded());
     }
 }

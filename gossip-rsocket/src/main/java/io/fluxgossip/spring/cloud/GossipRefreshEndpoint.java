@@ -6,13 +6,17 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Version;
 import java.time.Instant;
+import java.util.Optional;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -32,14 +36,26 @@ final class GossipRefreshEndpoint implements DisposableBean {
     private final Topic<String, String> requests;
     private final Disposable listening;
 
-    GossipRefreshEndpoint(GossipNode node, String application, ApplicationEventPublisher events) {
+    /** @param start emits when the application can be refreshed; see {@link ApplicationStart#whenEnded} */
+    GossipRefreshEndpoint(GossipNode node, String application, ApplicationEventPublisher events, Mono<Instant> start) {
         this.application = application;
         this.requests = node.topic(REQUESTS);
         this.listening = requests.ready()
-                .thenMany(requests.changes(Watch.keys(application).updatesOnly()))
-                .ofType(Change.Put.class)
-                .map(request -> "asked for by " + request.version().origin().name())
+                .then(start)
+                .flatMapMany(this::requestsSince)
+                .map(request -> "asked for by " + request.origin().name())
                 .subscribe(reason -> publish(events, reason), closed -> {});
+    }
+
+    /** Only the request that is already there is judged by its time, so a wrong clock cannot hide later ones. */
+    private Flux<Version> requestsSince(Instant begin) {
+        Optional<Version> old = Optional.ofNullable(requests.entry(application))
+                .map(Entry::version)
+                .filter(version -> version.millis() < begin.toEpochMilli());
+        return requests.changes(Watch.keys(application))
+                .ofType(Change.Put.class)
+                .map(request -> request.version())
+                .filter(version -> !old.equals(Optional.of(version)));
     }
 
     /** A failure must not end the subscription: the next refresh may bring a correct configuration. */
