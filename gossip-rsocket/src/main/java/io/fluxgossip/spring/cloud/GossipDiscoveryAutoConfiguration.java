@@ -5,6 +5,7 @@ import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.GossipProperties;
 import io.fluxgossip.spring.ShutdownStep;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -80,8 +82,11 @@ public final class GossipDiscoveryAutoConfiguration {
                 boolean isForManagement = server.getApplicationContext().getServerNamespace() != null;
                 String name = environment.getProperty("spring.application.name", "");
                 if (!isForManagement && !name.isEmpty()) {
-                    String host = node.address().host();
-                    int port = server.getWebServer().getPort();
+                    String host = WebHost.of(environment, node.address().host());
+                    int port = environment.getProperty(
+                            "fluxgossip.discovery-port",
+                            Integer.class,
+                            server.getWebServer().getPort());
                     Map<String, String> metadata = new TreeMap<>(settings.tags());
                     Optional.ofNullable(environment.getProperty("spring.cloud.loadbalancer.zone"))
                             .ifPresent(zone -> metadata.putIfAbsent("zone", zone));
@@ -145,12 +150,23 @@ public final class GossipDiscoveryAutoConfiguration {
                     .flatMap(manager -> Stream.ofNullable(
                             manager.getCache(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME)))
                     .toList();
+            Collection<LoadBalancerClientFactory> balancers =
+                    beans.getBeansOfType(LoadBalancerClientFactory.class).values();
             return services.changedServices()
                     .flatMap(service -> Mono.delay(SECOND_EVICTION)
                             .thenReturn(service)
                             .flux()
                             .startWith(service))
+                    .flatMapIterable(service -> spellingsOf(service, balancers))
                     .subscribe(service -> lists.forEach(cache -> cache.evict(service)));
+        }
+
+        /** Each spelling that callers use has a load balancer, and an entry in the cache, of its own. */
+        private static List<String> spellingsOf(String service, Collection<LoadBalancerClientFactory> balancers) {
+            Stream<String> used = balancers.stream().flatMap(factory -> factory.getContextNames().stream());
+            return Stream.concat(Stream.of(service), used.filter(service::equalsIgnoreCase))
+                    .distinct()
+                    .toList();
         }
     }
 }

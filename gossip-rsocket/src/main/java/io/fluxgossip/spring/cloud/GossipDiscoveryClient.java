@@ -43,7 +43,7 @@ record GossipDiscoveryClient(Services services) implements ReactiveDiscoveryClie
 
         @Override
         public List<ServiceInstance> getInstances(String service) {
-            return services.current().getOrDefault(service, List.of());
+            return services.instancesOf(service);
         }
 
         @Override

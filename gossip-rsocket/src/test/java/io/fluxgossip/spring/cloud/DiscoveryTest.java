@@ -31,7 +31,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
@@ -39,6 +43,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -48,7 +53,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.http.client.ReactorResourceFactory;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.ServerResponse;
 import reactor.core.Disposable;
@@ -88,14 +93,6 @@ public class DiscoveryTest {
         RouterFunction<ServerResponse> routes() {
             return route().GET("/", request -> ok().bodyValue("here")).build();
         }
-
-        @Bean
-        ReactorResourceFactory loops() {
-            ReactorResourceFactory own = new ReactorResourceFactory();
-            own.setUseGlobalResources(false);
-            own.setShutdownQuietPeriod(Duration.ZERO);
-            return own;
-        }
     }
 
     @AfterEach
@@ -108,9 +105,9 @@ public class DiscoveryTest {
         String seeds = running.isEmpty()
                 ? ""
                 : running.get(0).getBean(GossipNode.class).address().toString();
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(Applications.Everything.class, Shop.class)
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(
+                        Applications.Everything.class, Applications.OwnEventLoops.class, Shop.class)
                 .web(WebApplicationType.REACTIVE)
-                .properties(properties)
                 .properties(
                         "spring.application.name=" + service,
                         "fluxgossip.cluster=shop",
@@ -120,6 +117,7 @@ public class DiscoveryTest {
                         "server.address=127.0.0.1",
                         "spring.main.banner-mode=off",
                         "spring.reactor.netty.shutdown-quiet-period=0s")
+                .properties(properties)
                 .run();
         running.add(context);
         return context;
@@ -148,7 +146,9 @@ public class DiscoveryTest {
     /** An instance of the service in a process of its own. */
     public static final class Orders {
         public static void main(String[] arguments) {
-            SpringApplication.run(new Class<?>[] {Applications.Everything.class, Shop.class}, arguments);
+            SpringApplication.run(
+                    new Class<?>[] {Applications.Everything.class, Applications.OwnEventLoops.class, Shop.class},
+                    arguments);
         }
     }
 
@@ -280,6 +280,98 @@ public class DiscoveryTest {
                 .containsOnly("in-b");
         near.close();
         assertThat(chosen(client, "orders").getInstanceId()).isEqualTo("in-a");
+    }
+
+    @Test
+    @Tag("slow")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+    void serverWithAnAddressOfItsOwnIsReachedThere() {
+        ConfigurableApplicationContext orders = start("orders", "orders-1", "server.address=127.0.0.2");
+        awaitOffers(orders, 1);
+
+        assertThat(HttpClient.create()
+                        .get()
+                        .uri(chosen(orders, "orders").getUri())
+                        .responseContent()
+                        .aggregate()
+                        .asString()
+                        .block(Applications.LIMIT))
+                .isEqualTo("here");
+    }
+
+    @Test
+    void propertiesSetThePublishedHostAndPort() {
+        ConfigurableApplicationContext orders = start(
+                "orders", "orders-1", "fluxgossip.discovery-host=orders.example", "fluxgossip.discovery-port=30080");
+        awaitOffers(orders, 1);
+
+        assertThat(found(orders, "orders").get(0).getUri()).hasToString("http://orders.example:30080");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 65_536})
+    void publishedPortMustBeAPort(int port) {
+        Applications.shop()
+                .withPropertyValues("fluxgossip.discovery-port=" + port)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasRootCauseMessage("fluxgossip.discovery-port must be 1 to 65535, was " + port));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', 192.0.2.1, 192.0.2.1",
+        "0.0.0.0, '', 192.0.2.1, 192.0.2.1",
+        "::, '', 192.0.2.1, 192.0.2.1",
+        "192.0.2.2, '', 192.0.2.1, 192.0.2.2",
+        "192.0.2.2, '', 127.0.0.1, 192.0.2.2",
+        "127.0.0.2, '', 127.0.0.1, 127.0.0.2",
+        "127.0.0.1, '', localhost, localhost",
+        "127.0.0.1, '', 192.0.2.1, 192.0.2.1",
+        "192.0.2.2, 192.0.2.9:7400, 192.0.2.9, 192.0.2.9"
+    })
+    void specificAddressOfTheServerIsRegisteredUnlessThatOfTheNodeCanWork(
+            String server, String advertise, String node, String registered) {
+        StandardEnvironment environment = new StandardEnvironment();
+        TestPropertyValues.of("server.address=" + server, "fluxgossip.advertise=" + advertise)
+                .applyTo(environment);
+
+        assertThat(WebHost.of(environment, node)).isEqualTo(registered);
+    }
+
+    @Test
+    @Tag("slow")
+    void nameOfAServiceIgnoresCaseAlsoInTheCacheOfTheLoadBalancer() {
+        ConfigurableApplicationContext client = start("client", "client");
+        ConfigurableApplicationContext first = start("orders", "first");
+        awaitOffers(client, 2);
+        assertThat(chosen(client, "ORDERS").getInstanceId()).isEqualTo("first");
+
+        start("orders", "second");
+        awaitOffers(client, 3);
+        first.close();
+
+        assertThat(Stream.generate(() -> chosen(client, "ORDERS").getInstanceId())
+                        .limit(4))
+                .containsOnly("second");
+    }
+
+    @Test
+    void servicesWhoseNamesDifferOnlyInCaseStayApart() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Services> all = cluster.nodes().stream().map(Services::new).toList();
+            all.get(0).offer("orders", "a", 80, false, Map.of());
+            all.get(1).offer("Orders", "b", 80, false, Map.of());
+            cluster.advance(Duration.ofSeconds(5));
+
+            assertThat(all.get(0).instancesOf("orders"))
+                    .extracting(ServiceInstance::getHost)
+                    .containsExactly("a");
+            assertThat(all.get(0).instancesOf("Orders"))
+                    .extracting(ServiceInstance::getHost)
+                    .containsExactly("b");
+            assertThat(all.get(0).instancesOf("ORDERS")).isEmpty();
+        }
     }
 
     @Test

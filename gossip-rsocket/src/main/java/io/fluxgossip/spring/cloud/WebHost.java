@@ -1,0 +1,36 @@
+package io.fluxgossip.spring.cloud;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import org.springframework.core.env.Environment;
+
+/** Chooses the host under which the web server of this instance is registered. */
+final class WebHost {
+
+    private WebHost() {}
+
+    /** May block while it resolves the two hosts. */
+    static String of(Environment environment, String nodeHost) {
+        String configured =
+                environment.getProperty("fluxgossip.discovery-host", "").strip();
+        if (!configured.isEmpty()) {
+            return configured;
+        }
+        String serverHost = environment.getProperty("server.address", "");
+        // Behind address translation, callers cannot reach the address on which the server listens.
+        if (serverHost.isBlank()
+                || !environment.getProperty("fluxgossip.advertise", "").isBlank()) {
+            return nodeHost;
+        }
+        try {
+            InetAddress server = InetAddress.getByName(serverHost);
+            InetAddress node = InetAddress.getByName(nodeHost);
+            boolean isBehindSidecar = server.isLoopbackAddress() && !node.isLoopbackAddress();
+            return server.isAnyLocalAddress() || server.equals(node) || isBehindSidecar
+                    ? nodeHost
+                    : server.getHostAddress();
+        } catch (UnknownHostException advertisedInCode) {
+            return nodeHost;
+        }
+    }
+}
