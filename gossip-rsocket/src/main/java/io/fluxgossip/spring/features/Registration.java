@@ -4,6 +4,8 @@ import dev.openfeature.sdk.NoOpProvider;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import io.fluxgossip.spring.settings.TopicBackedBean;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
@@ -12,6 +14,11 @@ import org.springframework.context.SmartLifecycle;
  * contexts, and start the one whose turn it is again. A context that has ended leaves no provider behind.
  */
 final class Registration implements SmartLifecycle, DisposableBean, TopicBackedBean {
+
+    /** Longest time for which a restart waits for the provider. That needs a moment unless its topic is not ready. */
+    private static final Duration RESTART_LIMIT = Duration.ofSeconds(2);
+
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(2);
 
     private volatile GossipFeatureProvider provider;
     private volatile boolean isRunning;
@@ -43,8 +50,16 @@ final class Registration implements SmartLifecycle, DisposableBean, TopicBackedB
         if (wasStopped && !isDefault()) {
             provider = provider.copy();
             OpenFeatureAPI.getInstance().setProvider(provider);
+            awaitProvider();
         }
         isRunning = true;
+    }
+
+    private void awaitProvider() {
+        long startNanos = System.nanoTime();
+        while (!isUpToDate() && System.nanoTime() - startNanos < RESTART_LIMIT.toNanos()) {
+            LockSupport.parkNanos(CHECK_PAUSE.toNanos());
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.openfeature.sdk.Client;
 import dev.openfeature.sdk.ErrorCode;
 import dev.openfeature.sdk.ImmutableContext;
+import dev.openfeature.sdk.NoOpProvider;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** Checks that OpenFeature reads flags from a topic, and is notified when they change. */
@@ -175,11 +177,48 @@ class FeatureProviderTest {
 
             first.start();
 
-            Client client = OpenFeatureAPI.getInstance().getClient();
-            Await.until(
-                    "the first owner is read",
-                    () -> client.getStringValue("owner", "").equals("first"));
+            assertThat(OpenFeatureAPI.getInstance().getClient().getStringValue("owner", ""))
+                    .isEqualTo("first");
         });
+    }
+
+    @Test
+    void restartWaitsForTheProviderAlsoWhileSimulatedTimeStandsStill() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Topic<String, Object> flags = cluster.node("n1").topic(GossipFeatureProvider.topic("features"));
+            flags.put("sale", true).block();
+            GossipFeatureProvider provider = new GossipFeatureProvider(flags);
+            Disposable clock = cluster.runByItself();
+            OpenFeatureAPI.getInstance().setProviderAndWait(provider);
+            clock.dispose();
+            Registration registration = new Registration(provider);
+
+            for (int restart = 0; restart < 50; restart++) {
+                registration.stop();
+                OpenFeatureAPI.getInstance().setProviderAndWait(new NoOpProvider());
+                registration.start();
+
+                assertThat(OpenFeatureAPI.getInstance().getClient().getBooleanValue("sale", false))
+                        .isTrue();
+            }
+            registration.destroy();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void restartGoesOnIfTheTopicDoesNotBecomeReady() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            Registration registration = new Registration(
+                    new GossipFeatureProvider(cluster.add("n2").topic(GossipFeatureProvider.topic("features"))));
+            registration.stop();
+
+            registration.start();
+
+            assertThat(OpenFeatureAPI.getInstance().getClient().getProviderState())
+                    .isEqualTo(ProviderState.NOT_READY);
+            registration.destroy();
+        }
     }
 
     @Test
