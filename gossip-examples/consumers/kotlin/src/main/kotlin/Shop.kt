@@ -67,6 +67,7 @@ object Shop {
             .plus(listOf(Limit(50, 2), UserId("ann"), Session(UserId("ann"), 3u)))
             .forEach { checkRoundTrip(node, it) }
         checkFormats(node)
+        checkCoroutines(node)
         println("${args[2]} is ${other.blockFirst(Duration.ofSeconds(30))}")
         node.leave().block()
     }

@@ -96,7 +96,9 @@ public final class NodeStart extends Operators.MonoSubscriber<GossipNode, Gossip
         return Mono.defer(() -> cancelled
                         ? contents.close().then(Mono.empty())
                         : LocalNode.start(settings, contents, transport))
-                .onErrorResume(failure -> contents.close().onErrorComplete().then(Mono.error(failure)));
+                // The failure may be that Reactor is too old, and lacks onErrorComplete.
+                .onErrorResume(failure ->
+                        contents.close().onErrorResume(ignored -> Mono.empty()).then(Mono.error(failure)));
     }
 
     private void emit(GossipNode node) {

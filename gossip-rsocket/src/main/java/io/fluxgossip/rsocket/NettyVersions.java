@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
 
 /**
  * Checks, before a node starts, that the Netty artifacts that a connection needs belong to the same version line, and
- * that Reactor Netty supports that line. With a mix of 4.1 and 4.2, nodes would start but never connect.
+ * that Reactor Netty supports that line. With a mix of 4.1 and 4.2, nodes would start but never connect. With a
+ * Reactor that is too old, their start would time out.
  */
 final class NettyVersions {
 
@@ -26,6 +28,9 @@ final class NettyVersions {
 
     /** The release train of Reactor that runs on Netty 4.1. */
     private static final String REACTOR_FOR_NETTY_41 = "2024.0.18";
+
+    /** The release train of Reactor that this library is built with. */
+    private static final String REACTOR = "2025.0.9";
 
     /**
      * One class from each required artifact, by the name of the artifact. The package of the class has the version of
@@ -61,6 +66,18 @@ final class NettyVersions {
         faultOf(versions).ifPresent(fault -> {
             throw new IllegalStateException(fault);
         });
+        try {
+            // The newest method that a node needs. A shaded jar would not show the version.
+            Mono<?> unused = Mono.empty().onErrorComplete();
+        } catch (NoSuchMethodError missing) {
+            throw new IllegalStateException(describeOldReactor(versions.getOrDefault("netty-transport", "")), missing);
+        }
+    }
+
+    static String describeOldReactor(String netty) {
+        String train = versionLine(netty).equals("4.1") ? REACTOR_FOR_NETTY_41 : REACTOR;
+        return "the application's reactor-core is too old; the node was not started."
+                + bomImportAdvice("io.projectreactor", "reactor-bom", train);
     }
 
     /**

@@ -2,7 +2,12 @@ package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +47,18 @@ class NettyVersionsTest {
         assertThat(NettyVersions.faultOf(Map.of("netty-transport", "4.1.135.Final", "reactor-netty-core", "1.3.8")))
                 .hasValueSatisfying(fault -> assertThat(fault)
                         .contains("<artifactId>reactor-bom</artifactId>", "<version>2024.0.18</version>"));
+    }
+
+    @Test
+    void oldReactorIsReplacedByATrainOfThisBuildThatRunsOnTheApplicationsNetty() throws IOException {
+        List<String> trains = Pattern.compile("<reactor.version>(.*)</")
+                .matcher(Files.readString(Path.of("../pom.xml")))
+                .results()
+                .map(found -> "<version>" + found.group(1) + "</version>")
+                .toList();
+
+        assertThat(NettyVersions.describeOldReactor("4.2.18.Final")).contains(trains.get(0));
+        assertThat(NettyVersions.describeOldReactor("4.1.135.Final")).contains(trains.get(1));
     }
 
     @ParameterizedTest
