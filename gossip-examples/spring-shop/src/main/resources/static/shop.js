@@ -35,10 +35,15 @@ find("change").addEventListener("submit", async (event) => {
   await readPrice();
 });
 
-// The browser connects again by itself when the instance is back.
-const events = new EventSource("shop");
-events.addEventListener("message", (event) => show(JSON.parse(event.data)));
-events.addEventListener("error", () => {
-  find("instance").textContent = "nobody at the moment";
-});
+// A browser reconnects by itself, but not after an error status, such as the 502 of a load balancer.
+function listen() {
+  const events = new EventSource("shop");
+  events.addEventListener("message", (event) => show(JSON.parse(event.data)));
+  events.addEventListener("error", () => {
+    find("instance").textContent = "nobody at the moment";
+    events.close();
+    setTimeout(listen, 1000);
+  });
+}
+listen();
 readPrice();

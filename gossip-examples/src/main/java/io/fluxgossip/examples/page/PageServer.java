@@ -136,7 +136,8 @@ public final class PageServer implements AutoCloseable {
         Flux<ByteBuf> sent = events.takeUntilOther(closed.asMono())
                 .onBackpressureLatest()
                 .map(event -> Unpooled.wrappedBuffer(event.getBytes(StandardCharsets.UTF_8)));
-        return response.sse().send(sent, event -> true);
+        // Without the header, an nginx in front would hold the events back.
+        return response.header("X-Accel-Buffering", "no").sse().send(sent, event -> true);
     }
 
     private Publisher<Void> closeup(HttpServerRequest request, HttpServerResponse response) {

@@ -6,6 +6,7 @@ import io.fluxgossip.TopicSpec;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.MediaType;
+import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -43,7 +44,8 @@ public interface GuideExample {
         }
 
         @GetMapping(path = "/flags/{name}", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
-        Flux<String> watch(@PathVariable String name) {
+        Flux<String> watch(@PathVariable String name, ServerHttpResponse response) {
+            response.getHeaders().set("X-Accel-Buffering", "no");
             return flags.view().value(name).map(value -> value.orElse("off"));
         }
     }

@@ -1,0 +1,130 @@
+package io.fluxgossip.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import io.fluxgossip.fixtures.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the presence and chat pages of the guide in a browser, behind the guide's nginx. {@code -Dgossip.browser=} and
+ * {@code -Dgossip.nginx=} name the programs.
+ */
+@Tag("long")
+class GuideBehindNginxTest {
+
+    private static final Path BROWSER = Path.of(System.getProperty("gossip.browser", "/usr/bin/chromium"));
+    private static final Path NGINX = Path.of(System.getProperty("gossip.nginx", "/usr/sbin/nginx"));
+    private static final Duration RECOVERY = Duration.ofSeconds(10);
+
+    /** More streams than a browser opens to one host over HTTP/1.1. */
+    private static final int VISITORS = 7;
+
+    private static final int CHATTERS = 4;
+
+    private final Map<String, Page> visitors = new TreeMap<>();
+    private final List<Page> chatters = new ArrayList<>();
+
+    @Test
+    void tabsRecoverFromARollingUpdateAndFromAKill(@TempDir Path folder) throws Exception {
+        assumeTrue(Files.isExecutable(BROWSER), "there is no " + BROWSER);
+        assumeTrue(Files.isExecutable(NGINX), "there is no " + NGINX);
+        try (GuideDeployment shop = new GuideDeployment(folder);
+                Playwright playwright = Playwright.create(
+                        new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            shop.start(0);
+            shop.start(1);
+            shop.startNginx(NGINX);
+            openTabs(launch(playwright), shop);
+            expectEachTabToFollow("started", shop, Duration.ofSeconds(60));
+
+            visitors.remove("user-" + VISITORS).close();
+            for (int instance = 0; instance < 2; instance++) {
+                shop.terminate(instance);
+                shop.start(instance);
+            }
+            expectEachTabToFollow("updated", shop, RECOVERY);
+
+            // The instance that has started first holds all streams now.
+            shop.kill(0);
+            shop.start(0);
+            expectEachTabToFollow("killed", shop, RECOVERY);
+        }
+    }
+
+    private static BrowserContext launch(Playwright playwright) {
+        return playwright
+                .chromium()
+                .launch(new BrowserType.LaunchOptions()
+                        .setExecutablePath(BROWSER)
+                        .setArgs(List.of("--disable-background-networking", "--disable-quic")))
+                .newContext(new Browser.NewContextOptions().setIgnoreHTTPSErrors(true));
+    }
+
+    private void openTabs(BrowserContext browser, GuideDeployment shop) throws IOException {
+        String presence = GuideDeployment.blocksOf("presence", "js").get(0);
+        String chat = GuideDeployment.blocksOf("chat", "js")
+                .get(0)
+                .replaceAll("ws://localhost:808[01]", "wss://" + shop.address());
+        for (int number = 1; number <= VISITORS; number++) {
+            visitors.put("user-" + number, open(browser, shop, presence.replace("user-3", "user-" + number)));
+        }
+        for (int number = 1; number <= CHATTERS; number++) {
+            chatters.add(open(browser, shop, "const logged = []; console.log = line => logged.push(line);" + chat));
+        }
+    }
+
+    private static Page open(BrowserContext browser, GuideDeployment shop, String script) {
+        Page tab = browser.newPage();
+        tab.navigate("https://" + shop.address() + "/articles");
+        tab.addScriptTag(new Page.AddScriptTagOptions().setContent(script));
+        return tab;
+    }
+
+    /** Sets a status and sends a message, so that a tab whose list is frozen cannot pass. */
+    private void expectEachTabToFollow(String word, GuideDeployment shop, Duration limit) {
+        long endNanos = System.nanoTime() + limit.toNanos();
+        Page sender = chatters.get(0);
+        assertThat(sender.evaluate(
+                        "word => fetch('/status/user-1/' + word, {method: 'PUT'}).then(answer => answer.status)", word))
+                .isEqualTo(200);
+        sender.evaluate(
+                "([url, word]) => { const socket = new WebSocket(url); socket.onopen = () => socket.send(word); }",
+                List.of("wss://" + shop.address() + "/chat/lobby/sender", word));
+
+        Map<String, String> expected = new TreeMap<>();
+        visitors.keySet().forEach(user -> expected.put(user, user.equals("user-1") ? word : "online"));
+        Await.until(
+                () -> "all tabs show %s and the message; they show %s, and %d chats have it%n%s"
+                        .formatted(expected, lists(), countChatsWith(word), shop.logs()),
+                Duration.ofNanos(endNanos - System.nanoTime()),
+                () -> lists().stream().allMatch(expected::equals) && countChatsWith(word) == CHATTERS);
+    }
+
+    private List<Object> lists() {
+        return visitors.values().stream()
+                .map(tab -> tab.evaluate("Object.fromEntries(online)"))
+                .toList();
+    }
+
+    private long countChatsWith(String word) {
+        return chatters.stream()
+                .filter(tab -> (Boolean) tab.evaluate("word => logged.some(line => line.includes(word))", word))
+                .count();
+    }
+}
