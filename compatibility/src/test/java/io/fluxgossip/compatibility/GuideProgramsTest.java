@@ -18,6 +18,11 @@ class GuideProgramsTest {
         return page.split("```" + language + "\n", -1)[1].split("```", -1)[0];
     }
 
+    /** A page may show a recipe before its program. */
+    private static String program(String page) {
+        return block("java", page.substring(page.lastIndexOf("```java", page.indexOf(" main("))));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -33,7 +38,7 @@ class GuideProgramsTest {
             })
     void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
         String page = Files.readString(Build.ROOT.resolve("docs/guide/" + name + ".md"));
-        Path program = Files.writeString(directory.resolve("Example.java"), block("java", page));
+        Path program = Files.writeString(directory.resolve("Example.java"), program(page));
 
         Program.Result result = Program.java("", "-cp", Build.COMMAND_LINE.toString(), program.toString());
 
