@@ -38,6 +38,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.actuate.endpoint.CachesEndpoint;
+import org.springframework.boot.cache.autoconfigure.CachesEndpointAutoConfiguration;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.boot.cache.metrics.CacheMetricsRegistrar;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -54,9 +57,11 @@ class CacheManagerTest {
 
     /** The cache of each instance. */
     private static List<Cache> prices(SimulatedCluster cluster) {
-        return cluster.nodes().stream()
-                .map(node -> new GossipCacheManager(new CaffeineCacheManager(), node).getCache("prices"))
-                .toList();
+        return cluster.nodes().stream().map(CacheManagerTest::prices).toList();
+    }
+
+    private static Cache prices(GossipNode node) {
+        return Objects.requireNonNull(new GossipCacheManager(new CaffeineCacheManager(), node).getCache("prices"));
     }
 
     @Test
@@ -150,6 +155,28 @@ class CacheManagerTest {
                                 .isOne();
                     });
             assertThat(log.count("the bean 'own' has no effect")).isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "prices, true"})
+    void endpointClearsACacheThatOnlyOthersHaveUsedIfItsNameIsListed(String cacheNames, boolean isCleared) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Cache there = prices(cluster.node("n2"));
+            there.put("tea", "v");
+            Applications.bare()
+                    .withConfiguration(AutoConfigurations.of(
+                            GossipCacheAutoConfiguration.class, CachesEndpointAutoConfiguration.class))
+                    .withPropertyValues(
+                            "fluxgossip.caches=true",
+                            "spring.cache.cache-names=" + cacheNames,
+                            "management.endpoints.web.exposure.include=caches")
+                    .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
+                    .run(context -> {
+                        context.getBean(CachesEndpoint.class).clearCaches();
+                        cluster.runUntilConverged();
+                        assertThat(there.get("tea") == null).isEqualTo(isCleared);
+                    });
         }
     }
 
