@@ -9,8 +9,11 @@ import io.fluxgossip.rsocket.wire.Frame.Unknown;
 import io.fluxgossip.rsocket.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,31 @@ class FrameRoundTripTest {
                 buffer.release();
             }
         });
+    }
+
+    /** The reader's array still holds the rest of the whole frame, which would complete the truncated one. */
+    @ParameterizedTest
+    @EnumSource
+    void truncatedFrameIsReadAfterTheWholeOneAsInAFreshArray(Kind kind) {
+        Origins origins = new Origins();
+        TestSeeds.each(3, random -> {
+            byte[] whole = Wire.bytes(kind.any(random));
+            Wire.frame(whole);
+            for (int size = 0; size < whole.length; size += 1 + size / 200) {
+                byte[] truncated = Arrays.copyOf(whole, size);
+
+                assertThat(resultOf(() -> FrameReader.read(Unpooled.wrappedBuffer(truncated), origins)))
+                        .isEqualTo(resultOf(() -> FrameReader.read(truncated, truncated.length, origins)));
+            }
+        });
+    }
+
+    private static Object resultOf(Supplier<Frame> read) {
+        try {
+            return read.get();
+        } catch (MalformedFrameException refused) {
+            return refused.toString();
+        }
     }
 
     @ParameterizedTest
