@@ -7,8 +7,10 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,25 @@ class TimelineTest {
         assertThat(timeline.contains(any)).isEqualTo(model.containsKey(any));
         assertThat(timeline.countAfter(any, 1_000))
                 .isEqualTo(Math.min(1_000, model.tailMap(any, false).size()));
+    }
+
+    @Test
+    void containsMatchesASetWhileItemsAreAppendedInsertedAndRemoved() {
+        SplittableRandom random = new SplittableRandom(1);
+        EntryTimeline timeline = new EntryTimeline();
+        Set<Long> model = new HashSet<>();
+        for (long latest = 10; latest < STEPS; latest++) {
+            long recent = latest - random.nextInt(5);
+            if (model.add(recent)) {
+                timeline.add(entry(recent));
+            } else {
+                model.remove(recent);
+                timeline.remove(recent);
+            }
+            for (long near = latest - 6; near <= latest + 1; near++) {
+                assertThat(timeline.contains(near)).isEqualTo(model.contains(near));
+            }
+        }
     }
 
     @Test
