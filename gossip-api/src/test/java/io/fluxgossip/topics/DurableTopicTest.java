@@ -18,13 +18,18 @@ import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 
 /** Checks that a durable topic keeps its entries across restarts, and that deleted keys do not return. */
 class DurableTopicTest {
@@ -210,6 +215,51 @@ class DurableTopicTest {
         assertThat(back.keys()).containsExactly("long");
         cluster.advance(Duration.ofSeconds(45));
         assertThat(back.keys()).isEmpty();
+    }
+
+    /** Restores plain values and one other entry, on a node that is alone and reports its meters. */
+    private Topic<String, String> restoreWith(Function<Topic<String, String>, Mono<?>> write, MeterRegistry meters) {
+        TopicSpec<String, String> forgetful = SPEC.tombstoneTtl(Duration.ofMinutes(1));
+        Topic<String, String> topic = cluster.topics(forgetful).get(0);
+        List.of("plain", "special").forEach(key -> put(topic, key, "v"));
+        write.apply(topic).block();
+        cluster.advance(Duration.ofSeconds(3));
+        crash("n1", "n2", "n3");
+        return cluster.restart("n2", node -> node.storage(storage).meters(meters))
+                .topic(forgetful);
+    }
+
+    @Test
+    void onlyExpiringValueOfAJournalEndsOnTime() {
+        Put lifetime = Put.expiring(Duration.ofSeconds(10));
+        Topic<String, String> back =
+                restoreWith(topic -> topic.put("special", "w", lifetime), new SimpleMeterRegistry());
+
+        cluster.advance(Duration.ofSeconds(6));
+        assertThat(back.keys()).containsOnly("plain", "special");
+        cluster.advance(Duration.ofSeconds(2));
+        assertThat(back.keys()).containsOnly("plain");
+    }
+
+    @Test
+    void onlyOwnedValueOfAJournalIsNotShownWithoutItsOwner() {
+        Topic<String, String> back =
+                restoreWith(topic -> topic.put("special", "w", Put.owned()), new SimpleMeterRegistry());
+
+        assertThat(back.keys()).containsOnly("plain");
+    }
+
+    @Test
+    void onlyDeleteOfAJournalIsForgottenOnTime() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        restoreWith(topic -> topic.remove("special"), meters);
+        Gauge tombstones =
+                meters.get("flux.gossip.tombstones").tag("topic", "flags").gauge();
+
+        cluster.advance(Duration.ofSeconds(50));
+        assertThat(tombstones.value()).isOne();
+        cluster.advance(Duration.ofSeconds(30));
+        assertThat(tombstones.value()).isZero();
     }
 
     @Test
