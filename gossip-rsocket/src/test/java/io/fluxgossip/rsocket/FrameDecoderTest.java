@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,21 @@ class FrameDecoderTest {
         }
         assertThat(maxBytes).isBetween((long) size, 4L * size);
         assertThat(cut()).hasSize(1);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // newHandle returns this type
+    void readBufferKeepsRoomForAnOrdinaryPushAfterManySmallReads() {
+        RecvByteBufAllocator.Handle reads =
+                channel.config().getRecvByteBufAllocator().newHandle();
+        for (int read = 0; read < 100; read++) {
+            reads.reset(channel.config());
+            reads.attemptedBytesRead(reads.guess());
+            reads.lastBytesRead(40);
+            reads.readComplete();
+        }
+
+        assertThat(reads.guess()).isGreaterThanOrEqualTo(4_096);
     }
 
     @Test
