@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance of the shop in a process of its own, which the other instances reach through a {@link Cable}. */
 final class ShopProcess implements AutoCloseable {
+
+    static final List<String> OPTIONS = List.of("-Xmx200m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -30,12 +33,16 @@ final class ShopProcess implements AutoCloseable {
      * @param seed null if no other instance is running
      */
     ShopProcess(Class<?> main, String name, Path folder, @Nullable ShopProcess seed) throws IOException {
+        this(ChildJvm.of(main, OPTIONS), name, folder, seed);
+    }
+
+    /** @param builder starts the shop; the settings are added to its arguments */
+    ShopProcess(ProcessBuilder builder, String name, Path folder, @Nullable ShopProcess seed) throws IOException {
         int gossipPort = FreePorts.next();
         this.name = name;
         this.cable = new Cable(gossipPort);
-        ProcessBuilder builder = ChildJvm.of(
-                main,
-                List.of("-Xmx200m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+        Collections.addAll(
+                builder.command(),
                 "--spring.config.additional-location=" + folder.resolve("production.yaml"),
                 "--shop.database=" + folder.resolve("database"),
                 "--server.address=127.0.0.1",

@@ -1,0 +1,107 @@
+package io.fluxgossip.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.ChildJvm;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Makes a class archive from the shop's jar in the steps of the buildpack, and runs two instances with it. */
+class ClassArchiveTest {
+
+    private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(4);
+    private static final Path PAGE = Path.of("../../docs/guide/production.md");
+
+    private final Path folder;
+
+    ClassArchiveTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private static String firstBlock(String language) throws IOException {
+        return Files.readString(PAGE).split("```" + language + "\n", -1)[1].split("```", -1)[0];
+    }
+
+    @Test
+    void imageOfTheShopIsBuiltAsThePageSays() throws IOException {
+        assertThat(firstBlock("xml")).contains("<BP_JVM_AOTCACHE_ENABLED>true<");
+        assertThat(Path.of("pom.xml")).content().containsIgnoringWhitespaces(firstBlock("xml"));
+    }
+
+    @Test
+    @Tag("long")
+    void trainingStaysOffTheNetworkAndTwoInstancesShareAFlagWithItsArchive() throws IOException {
+        Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
+        Path jar = Files.copy(Path.of("target/spring-shop.jar"), folder.resolve("shop.jar"));
+        succeed(java("-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "shop"));
+
+        train();
+
+        try (ShopProcess first = new ShopProcess(withArchive(), "first", folder, null);
+                ShopProcess second = new ShopProcess(withArchive(), "second", folder, first)) {
+            Await.until("both are ready", LIMIT, () -> first.readiness() == 200 && second.readiness() == 200);
+            assertThat(first.put("/flags/archived?everywhere", "true")).isTrue();
+            assertThat(second.view()).contains("archived");
+        }
+        assertThat(folder.resolve("second.log"))
+                .content()
+                .contains("io.fluxgossip.protocol.GossipCore source: shared objects file");
+    }
+
+    /** The port of the node and of the web server is taken, and it is the seed too. */
+    private void train() throws IOException {
+        try (ServerSocketChannel taken = ServerSocketChannel.open()) {
+            taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            int port = taken.socket().getLocalPort();
+
+            succeed(java(
+                    "-XX:ArchiveClassesAtExit=shop.jsa",
+                    "-Dspring.context.exit=onRefresh",
+                    "-jar",
+                    "shop/shop.jar",
+                    "--shop.database=database",
+                    "--server.address=127.0.0.1",
+                    "--server.port=" + port,
+                    "--fluxgossip.bind=127.0.0.1:" + port,
+                    "--fluxgossip.seeds=127.0.0.1:" + port));
+
+            assertThat(taken.accept()).as("a connection to the seed").isNull();
+        }
+    }
+
+    /** With {@code -Xshare:on}, the JVM fails if it cannot use the archive. */
+    private ProcessBuilder withArchive() {
+        return java("-Xshare:on", "-XX:SharedArchiveFile=shop.jsa", "-Xlog:class+load", "-jar", "shop/shop.jar");
+    }
+
+    private ProcessBuilder java(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(ChildJvm.JAVA.toString()));
+        command.addAll(ShopProcess.OPTIONS);
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).directory(folder.toFile());
+    }
+
+    private void succeed(ProcessBuilder command) throws IOException {
+        Path log = folder.resolve("build.log");
+        Process process =
+                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try {
+            Await.until(command.command() + " has ended", LIMIT, () -> !process.isAlive());
+            assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
