@@ -4,6 +4,7 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
+import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /** A node of Flux Gossip. */
 final class FluxNode implements Node {
@@ -35,6 +38,7 @@ final class FluxNode implements Node {
 
     private final GossipNode node;
     private final TopicSpec<String, String> spec;
+    private ContextView subscriberContext = Context.empty();
 
     FluxNode(int number, int port, Mode mode, Dissemination dissemination, UnaryOperator<NodeSpec> tuning) {
         this(RSocketGossip.cluster(NAME), number, port, mode, dissemination, tuning);
@@ -44,6 +48,13 @@ final class FluxNode implements Node {
     static FluxNode withTls(int number, int port) {
         RSocketGossip secured = RSocketGossip.cluster(NAME).tls(new Certificates().tls("node-" + number));
         return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
+    }
+
+    /** Starts a node with the default settings, whose subscribers of changes run inline. */
+    static FluxNode withInlineSubscribers(int number, int port) {
+        FluxNode inline = new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node);
+        inline.subscriberContext = GossipNode.INLINE;
+        return inline;
     }
 
     private FluxNode(
@@ -140,6 +151,11 @@ final class FluxNode implements Node {
             }
 
             @Override
+            public Reader decodedReader() {
+                return topic.view().keep().blockOptional(TIMEOUT).orElseThrow()::get;
+            }
+
+            @Override
             public int size() {
                 return topic.size();
             }
@@ -161,8 +177,8 @@ final class FluxNode implements Node {
         };
     }
 
-    private static <V> void onPut(Flux<Change<String, V>> changes, Consumer<V> subscriber) {
-        changes.subscribe(change -> {
+    private <V> void onPut(Flux<Change<String, V>> changes, Consumer<V> subscriber) {
+        changes.contextWrite(subscriberContext).subscribe(change -> {
             if (change instanceof Change.Put<String, V> put) {
                 subscriber.accept(put.value());
             }
@@ -171,7 +187,16 @@ final class FluxNode implements Node {
 
     @Override
     public Events events(Consumer<String> subscriber) {
-        EventTopic<String> topic = node.topic(TopicSpec.events(NAME, Codec.utf8()));
+        return events(TopicSpec.events(NAME, Codec.utf8()), subscriber);
+    }
+
+    @Override
+    public Events shortLivedEvents(Consumer<String> subscriber) {
+        return events(TopicSpec.events(NAME, Codec.utf8()).keep(Duration.ofSeconds(2)), subscriber);
+    }
+
+    private Events events(EventSpec<String> eventSpec, Consumer<String> subscriber) {
+        EventTopic<String> topic = node.topic(eventSpec);
         topic.payloads().subscribe(subscriber);
         return new Events() {
             @Override

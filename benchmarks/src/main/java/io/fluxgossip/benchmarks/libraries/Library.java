@@ -40,8 +40,16 @@ public record Library(
             "`TopicSpec.events`",
             (number, port) -> new FluxNode(number, port, Mode.sync(), Dissemination.auto(), node -> node));
 
+    /** Flux Gossip with subscribers that run on the thread of the node, and so must never block. */
+    public static final Library INLINE = new Library(
+            "flux inline",
+            "subscribers with `GossipNode.INLINE`",
+            null,
+            (number, port) -> FluxNode.withInlineSubscribers(number, port));
+
     public static final List<Library> ALL = List.of(
             FLUX,
+            INLINE,
             new Library(
                     "flux direct",
                     "sync, `direct`, `maxLinks(64)`",

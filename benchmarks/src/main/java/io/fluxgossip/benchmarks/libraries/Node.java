@@ -25,6 +25,11 @@ public interface Node {
     /** Opens the topic of events, and passes each event that reaches this node to the subscriber. */
     Events events(Consumer<String> subscriber) throws Exception;
 
+    /** Opens events that are kept for 2 s, in a library that keeps them at all. */
+    default Events shortLivedEvents(Consumer<String> subscriber) throws Exception {
+        return events(subscriber);
+    }
+
     /** Opens the map with a feed of its changes, for a library in which that takes further commands. */
     default State stateWithChanges() throws Exception {
         return state();
@@ -104,6 +109,11 @@ public interface Node {
 
         /** Returns a reader. It may be a snapshot, so a caller that polls requests a new one for each check. */
         Reader reader();
+
+        /** Returns a reader that decodes nothing. It differs only for a library that holds encoded values. */
+        default Reader decodedReader() {
+            return reader();
+        }
 
         int size();
 

@@ -18,6 +18,12 @@ public record Figure(String label, boolean isRate) {
     /** Median delay of events under load. State has the whole {@link LoadCurve}. */
     public static final Figure BUSY_MEDIAN = new Figure("median at 20,000/s, ms", false);
 
+    /** 99th percentile of the delays of {@link #BUSY_MEDIAN}. */
+    public static final Figure BUSY_P99 = new Figure("99 % at 20,000/s, ms", false);
+
+    /** CPU time of the JIT compilers of all processes, from their start to the end of the warm-up. */
+    public static final Figure COMPILING = new Figure("compiling, s", false);
+
     /** CPU time of all processes per update, at 500 updates a second. */
     public static final Figure CPU = new Figure("CPU, ms/update", false);
 
@@ -56,6 +62,7 @@ public record Figure(String label, boolean isRate) {
             MEDIAN,
             P99,
             BUSY_MEDIAN,
+            BUSY_P99,
             CPU,
             BURST,
             PARALLEL_BURST,
@@ -63,6 +70,7 @@ public record Figure(String label, boolean isRate) {
             WRITTEN,
             HEALTHY_DELAY,
             BYTES,
+            COMPILING,
             JOIN_TIME,
             HEAP,
             READ);

@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.processes;
 import io.fluxgossip.benchmarks.libraries.Library;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** A part of the comparison. Each part has processes of its own. */
@@ -13,6 +14,8 @@ public enum Kind {
     FIRST_UPDATES("New processes"),
     /** Events, after a warm-up. */
     EVENTS("Events"),
+    /** Events with the settings for a short tail, which only Flux Gossip gets. */
+    TUNED_EVENTS("Events with ZGC and `keep` 2 s"),
     /** Additions to counters, after a warm-up. */
     COUNTERS("Counter's `add`"),
     /** Writes that return when all members hold them. A delay ends with that return. */
@@ -25,8 +28,12 @@ public enum Kind {
     TLS("Mutual TLS"),
     /** A new process that joins one with a full map. */
     JOIN("Join with 100,000 keys"),
+    /** A {@link #JOIN} with the classes that a training run has archived. */
+    ARCHIVED_JOIN("Join with a class archive"),
     /** Reads of single keys from the local replica, or from the client-side cache of Redis. */
     READS("Read of one key"),
+    /** Reads of texts that are kept decoded, which Flux Gossip does in a {@code LiveMap}. */
+    DECODED_READS("`LiveMap.get` of a text"),
     /** Reads that ask a server. */
     REMOTE_READS("`GET` without a cache"),
     /** Reads that decode a record. */
@@ -58,7 +65,8 @@ public enum Kind {
     int nodes(int usual) {
         return switch (this) {
             case EIGHT_NODES -> 8;
-            case JOIN, READS, REMOTE_READS, JSON_READS, LIVE_MAP_READS, START, ARCHIVED_START -> 2;
+            case JOIN, ARCHIVED_JOIN, START, ARCHIVED_START -> 2;
+            case READS, DECODED_READS, REMOTE_READS, JSON_READS, LIVE_MAP_READS -> 2;
             default -> usual;
         };
     }
@@ -70,16 +78,37 @@ public enum Kind {
 
     /** Returns whether each turn needs new processes. */
     boolean startsAfresh() {
-        return this == FIRST_UPDATES || this == JOIN || this == START || this == ARCHIVED_START;
+        return this == FIRST_UPDATES || this == JOIN || this == START || usesArchive();
+    }
+
+    boolean hasEvents() {
+        return this == EVENTS || this == TUNED_EVENTS;
+    }
+
+    /** Returns the further options for each JVM of a library. */
+    List<String> jvmOptions(Library library) {
+        return this == TUNED_EVENTS && library.isFlux() ? List.of("-XX:+UseZGC", "-Xms512m") : List.of();
+    }
+
+    boolean usesArchive() {
+        return this == ARCHIVED_START || this == ARCHIVED_JOIN;
+    }
+
+    /** Returns whether the processes are warmed up until their JIT compilers rest. */
+    boolean needsRestingCompilers() {
+        return this == TLS || this == EIGHT_NODES || (OF_SPEED.contains(this) && !startsAfresh());
     }
 
     boolean isOfferedBy(Library library) {
+        if (library.equals(Library.INLINE)) {
+            return this == STATE;
+        }
         return switch (this) {
             case STATE, EVENTS, READS -> true;
             case FIRST_UPDATES, STALL, EIGHT_NODES, JOIN -> !library.isRedis();
             case REMOTE_READS -> library.isRedis();
             case TLS -> library.starterWithTls().isPresent();
-            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START ->
+            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START, ARCHIVED_JOIN, DECODED_READS, TUNED_EVENTS ->
                 library.isFlux() || library.name().startsWith("jgroups");
             case COUNTERS, CONVERGED, JSON_READS, LIVE_MAP_READS -> library.isFlux();
         };

@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
@@ -72,14 +73,21 @@ final class Member {
             case STATE, FIRST_UPDATES, STALL, EIGHT_NODES, TLS, READS, START, ARCHIVED_START ->
                 watching(node.stateWithChanges(), onArrived);
             case JSON_READS, LIVE_MAP_READS -> watching(node.jsonState(kind == Kind.LIVE_MAP_READS), onArrived);
+            case DECODED_READS -> {
+                Node.State state = node.state();
+                Writer ofState = watching(state, onArrived);
+                reader = state.decodedReader();
+                yield ofState;
+            }
             case REMOTE_READS -> {
                 Writer ofState = watching(node.stateWithChanges(), onArrived);
                 reader = node.remoteReader();
                 yield ofState;
             }
-            case JOIN -> filled(node.state(), number == 0);
-            case EVENTS -> {
-                Node.Events events = node.events(value -> onArrived.accept(numberOf(value)));
+            case JOIN, ARCHIVED_JOIN -> filled(node.state(), number == 0);
+            case EVENTS, TUNED_EVENTS -> {
+                Consumer<String> subscriber = value -> onArrived.accept(numberOf(value));
+                Node.Events events = kind == Kind.EVENTS ? node.events(subscriber) : node.shortLivedEvents(subscriber);
                 yield (key, value) -> events.publish(value);
             }
             case COUNTERS -> counting(node, onArrived);

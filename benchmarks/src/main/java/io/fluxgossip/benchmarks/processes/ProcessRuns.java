@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -22,6 +23,9 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
 
     /** Largest number of turns with new processes. Such a turn takes 10 to 20 s per library. */
     private static final int MAX_STARTS = 3;
+
+    /** Number of rounds after which a library is measured although its JIT compilers still work. */
+    private static final int MAX_WARM_UP_ROUNDS = 6;
 
     /** The figures of all libraries in one size of cluster. */
     public record Result(int nodes, List<Library> libraries, Map<Kind, Map<Library, Turns<Figure>>> kinds) {
@@ -49,8 +53,11 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
         Map<Library, ProcessTrial> running = new HashMap<>();
         try {
             for (Library library : kind.startsAfresh() ? List.<Library>of() : offering) {
-                progress.accept(part + library + ": warming up");
+                progress.accept(part + library + ": starting");
                 start(library, kind, nodes, running);
+            }
+            if (kind.needsRestingCompilers()) {
+                warmUp(offering, running, part);
             }
             int count = kind.startsAfresh() ? Math.min(turns, MAX_STARTS) : turns;
             return Turns.measure(offering, count, (library, turn) -> {
@@ -63,6 +70,33 @@ public record ProcessRuns(List<Library> libraries, int turns, int shortening, Co
             });
         } finally {
             running.values().forEach(ProcessTrial::close);
+        }
+    }
+
+    /** The libraries take turns, so that one pauses while the next one works. */
+    private void warmUp(List<Library> offering, Map<Library, ProcessTrial> running, String part) {
+        List<Library> compiling = new ArrayList<>(offering);
+        for (int round = 1; round <= MAX_WARM_UP_ROUNDS; round++) {
+            for (Library library : List.copyOf(compiling)) {
+                progress.accept(part + library + ": round " + round + " of the warm-up");
+                if (!running.containsKey(library) || warmUp(library, running)) {
+                    compiling.remove(library);
+                }
+            }
+        }
+        compiling.forEach(library -> progress.accept(part + library + ": the JIT compilers have not come to rest"));
+    }
+
+    /** Returns whether the warm-up of a library is over: its compilers rest, or it has failed. */
+    private boolean warmUp(Library library, Map<Library, ProcessTrial> running) {
+        ProcessTrial trial = Objects.requireNonNull(running.get(library));
+        try {
+            return trial.warmUp();
+        } catch (UncheckedIOException failure) {
+            progress.accept(library + " failed: " + failure.getMessage());
+            running.remove(library, trial);
+            trial.close();
+            return true;
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -50,14 +49,14 @@ final class ProcessTrial implements AutoCloseable {
     /** Updates per second, multiplied by the number of nodes, at the start of the warm-up. */
     private static final int WARM_UP_DELIVERIES = 12_000;
 
-    private static final int WARM_UP_TURNS = 2;
+    /** The loads of one round of the warm-up, each for a second. They are the same for every library. */
+    private static final List<Integer> WARM_UP_LOADS = List.of(5_000, 20_000, 20_000, 50_000, 50_000, 50_000, 50_000);
 
-    /**
-     * The load of which each turn of the warm-up offers a few seconds, to every library and for every kind of write.
-     */
-    private static final int WARM_UP_LOAD = 50_000;
+    /** Share of the CPU time of a round below which the JIT compilers count as resting. */
+    private static final double RESTING_SHARE = 0.05;
 
-    private static final int WARM_UP_SECONDS = 5;
+    /** Number of series of a million reads that warm up a reader in each turn. */
+    private static final int WARM_UP_READS = 10;
 
     /** Time after which the events of a turn have expired. Those of two turns would nearly fill their topic. */
     private static final Duration REST = Duration.ofSeconds(31);
@@ -76,6 +75,9 @@ final class ProcessTrial implements AutoCloseable {
 
     /** Time that the last process has needed to join. */
     private long joinNanos;
+
+    /** CPU time that the JIT compilers of all processes have used until the end of the warm-up. */
+    private double warmUpCompilerMillis;
 
     /** When the last step ended. */
     private long end = System.nanoTime();
@@ -99,29 +101,38 @@ final class ProcessTrial implements AutoCloseable {
         timestamps = new Timestamps(file, nodes);
     }
 
-    /** Starts the processes, and warms them up unless their first updates are to be measured. */
+    /** Starts the processes, and begins to warm them up unless their first updates are to be measured. */
     void start(Library library) throws IOException {
-        startProcesses(library, kind == Kind.ARCHIVED_START ? train(library) : List.of());
+        startProcesses(library, kind.usesArchive() ? train(library) : List.of());
         awaitIdle();
         if (kind == Kind.RARELY_CONFIRMED || kind == Kind.CONVERGED) {
             // At a higher rate, only one of the two would run its code for each write.
             run(new Step(500, 25, 1));
         } else if (!kind.startsAfresh()) {
-            run(new Step(24_000, WARM_UP_DELIVERIES / nodes, 1));
+            run(firstUpdates());
         }
-        if (kind == Kind.TLS || (Kind.OF_SPEED.contains(kind) && !kind.startsAfresh())) {
-            for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
-                if (turn > 0) {
-                    rest();
-                }
-                for (int second = 0; second < WARM_UP_SECONDS; second++) {
-                    run(Step.load(WARM_UP_LOAD));
-                }
-                run(Step.burst(1));
-                run(Step.burst(8));
-                run(Step.load(LoadCurve.LOADS.get(0)));
-            }
+        warmUpCompilerMillis = compilerMillis();
+    }
+
+    private Step firstUpdates() {
+        return new Step(24_000, WARM_UP_DELIVERIES / nodes, 1);
+    }
+
+    /** Runs one round of the warm-up, and returns whether the JIT compilers have rested during it. */
+    boolean warmUp() {
+        double cpuBefore = cpuMillis();
+        double compilersBefore = compilerMillis();
+        if (kind == Kind.EIGHT_NODES) {
+            run(firstUpdates());
+        } else {
+            rest();
+            WARM_UP_LOADS.forEach(load -> run(Step.load(load)));
+            run(Step.burst(1));
+            run(Step.burst(8));
         }
+        run(Step.load(LoadCurve.LOADS.get(0)));
+        warmUpCompilerMillis = compilerMillis();
+        return warmUpCompilerMillis - compilersBefore < RESTING_SHARE * (cpuMillis() - cpuBefore);
     }
 
     /** Lets the events of earlier steps expire. State and the other libraries pause as long, so that all are alike. */
@@ -140,8 +151,9 @@ final class ProcessTrial implements AutoCloseable {
             }
             List<String> arguments =
                     List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
-            processes.add(new Jvm(Member.class, "512m")
-                    .startWith(number == nodes - 1 ? optionsOfLast : List.of(), arguments));
+            List<String> options = new ArrayList<>(kind.jvmOptions(library));
+            options.addAll(number == nodes - 1 ? optionsOfLast : List.of());
+            processes.add(new Jvm(Member.class, "512m").startWith(options, arguments));
             joinNanos = answerOf(processes.get(number));
         }
         servers = processes.get(0).children().toList();
@@ -149,7 +161,7 @@ final class ProcessTrial implements AutoCloseable {
 
     /** Writes a class archive in a cluster of its own, and returns the options that use it. */
     private List<String> train(Library library) throws IOException {
-        try (ProcessTrial training = new ProcessTrial(Kind.START, nodes, shortening)) {
+        try (ProcessTrial training = new ProcessTrial(kind, nodes, shortening)) {
             training.startProcesses(library, List.of("-XX:ArchiveClassesAtExit=" + archive()));
             Process trained = training.processes.get(nodes - 1);
             trained.getOutputStream().close();
@@ -170,6 +182,7 @@ final class ProcessTrial implements AutoCloseable {
         Map<Figure, Double> figures = new LinkedHashMap<>(
                 switch (kind) {
                     case STATE, FIRST_UPDATES, EVENTS, COUNTERS, CONFIRMED -> measureSpeed();
+                    case TUNED_EVENTS -> measureBusy();
                     case STALL -> measureStall();
                     case EIGHT_NODES -> measureCosts();
                     case TLS ->
@@ -180,14 +193,17 @@ final class ProcessTrial implements AutoCloseable {
                                 run(Step.burst(8)).perSecond());
                     case JOIN ->
                         Map.of(Figure.JOIN_TIME, joinNanos / 1e9, Figure.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
-                    case START, ARCHIVED_START -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
-                    case READS, JSON_READS, LIVE_MAP_READS -> measureReads();
+                    case START, ARCHIVED_START, ARCHIVED_JOIN -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
+                    case READS, DECODED_READS, JSON_READS, LIVE_MAP_READS -> measureReads();
                     case REMOTE_READS -> measureRemoteReads();
                     case RARELY_CONFIRMED, CONVERGED -> {
                         Spread millis = run(new Step(100, 20, 1)).millis();
                         yield Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
                     }
                 });
+        if (kind.hasLoadCurve() || kind == Kind.EIGHT_NODES) {
+            figures.put(Figure.COMPILING, warmUpCompilerMillis / 1e3);
+        }
         figures.put(Figure.LOST, (double) lost);
         return figures;
     }
@@ -251,10 +267,10 @@ final class ProcessTrial implements AutoCloseable {
         }
     }
 
-    /** The first of two series of reads warms up the reader. */
     private Map<Figure, Double> measureReads() {
         writeEachKey();
-        ask(nodes - 1, Member.READ);
+        IntStream.range(0, 1 + WARM_UP_READS / shortening).forEach(warmUp -> ask(nodes - 1, Member.READ));
+        awaitIdle();
         return Map.of(Figure.READ, ask(nodes - 1, Member.READ) / 1e6);
     }
 
@@ -280,18 +296,27 @@ final class ProcessTrial implements AutoCloseable {
         } else {
             figures.put(Figure.CPU, cpuMillisPerUpdate);
             if (kind.hasLoadCurve()) {
-                Map<Figure, Double> curve = LoadCurve.measure(
-                        load -> (load == lowest ? light : run(Step.load(load))).offeredMedianMillis());
-                if (kind == Kind.STATE) {
-                    figures.putAll(curve);
-                } else {
-                    figures.put(Figure.BUSY_MEDIAN, Objects.requireNonNull(curve.get(Figure.medianAt(20_000))));
-                }
+                figures.putAll(kind == Kind.STATE ? measureCurve(light) : measureBusy());
                 figures.put(Figure.BURST, run(Step.burst(1)).perSecond());
                 figures.put(Figure.PARALLEL_BURST, run(Step.burst(8)).perSecond());
             }
         }
         return figures;
+    }
+
+    private Map<Figure, Double> measureCurve(Deliveries ofLowestLoad) {
+        return LoadCurve.measure(
+                load -> (load == LoadCurve.LOADS.get(0) ? ofLowestLoad : run(Step.load(load))).offeredMedianMillis());
+    }
+
+    /** The step spans several collections, which a percentile of one second could miss. */
+    private Map<Figure, Double> measureBusy() {
+        Deliveries busy = run(new Step(100_000, 20_000, 1));
+        return Map.of(
+                Figure.BUSY_MEDIAN,
+                Math.min(busy.offeredMedianMillis(), LoadCurve.OVERLOADED_MILLIS),
+                Figure.BUSY_P99,
+                busy.millis().percentile(99));
     }
 
     private long ask(int node, String command) {
@@ -346,7 +371,7 @@ final class ProcessTrial implements AutoCloseable {
         return new Deliveries(
                 step,
                 begin,
-                kind == Kind.EVENTS ? step.count() : Step.KEYS,
+                kind.hasEvents() ? step.count() : Step.KEYS,
                 timestamps.row(Timestamps.WRITES, step.count()),
                 arrivals);
     }

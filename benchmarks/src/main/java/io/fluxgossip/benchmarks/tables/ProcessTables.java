@@ -60,9 +60,9 @@ public final class ProcessTables {
                 .toList();
     }
 
-    private static List<String> cells(String first, Result result, Function<Library, String> cell) {
+    private static List<String> cells(String first, List<Library> columns, Function<Library, String> cell) {
         List<String> cells = new ArrayList<>(List.of(first));
-        measured(result).forEach(library -> cells.add(cell.apply(library)));
+        columns.forEach(library -> cells.add(cell.apply(library)));
         return cells;
     }
 
@@ -72,13 +72,13 @@ public final class ProcessTables {
     }
 
     private static Table curve(Result result) {
-        Table table = new Table(cells("Offered updates/s", result, library -> "`" + library + "`, ms"));
+        Table table = new Table(cells("Offered updates/s", measured(result), library -> "`" + library + "`, ms"));
         for (int load : LoadCurve.LOADS) {
             Figure figure = Figure.medianAt(load);
             if (isMeasured(result, Kind.STATE, figure)) {
                 table.row(cells(
                         NumberText.count(load),
-                        result,
+                        measured(result),
                         library -> delay(result.of(Kind.STATE, library).spread(figure))));
             }
         }
@@ -93,9 +93,12 @@ public final class ProcessTables {
     }
 
     private static Table figures(Result result, String firstHeading) {
-        boolean compares =
-                measured(result).contains(Library.FLUX) && measured(result).size() > 1;
-        List<String> headings = cells(firstHeading, result, library -> "`" + library + "`");
+        // The variant with inline subscribers appears only in the load curve.
+        List<Library> columns = measured(result).stream()
+                .filter(library -> !library.equals(Library.INLINE))
+                .toList();
+        boolean compares = columns.contains(Library.FLUX) && columns.size() > 1;
+        List<String> headings = cells(firstHeading, columns, library -> "`" + library + "`");
         headings.addAll(compares ? List.of("`flux` / best other") : List.of());
         Table table = new Table(headings);
         for (Kind kind : Kind.values()) {
@@ -103,7 +106,7 @@ public final class ProcessTables {
                 if (isMeasured(result, kind, figure)) {
                     List<String> row = cells(
                             kind.label + ": " + figure,
-                            result,
+                            columns,
                             library ->
                                     NumberText.spread(result.of(kind, library).spread(figure)));
                     row.addAll(compares ? List.of(comparison(result, kind, figure)) : List.of());

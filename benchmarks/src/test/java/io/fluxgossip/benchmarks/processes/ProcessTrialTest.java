@@ -122,16 +122,22 @@ class ProcessTrialTest {
 
     @ParameterizedTest
     @CsvSource({
-        "flux, STATE, 12",
-        "flux, EVENTS, 7",
+        "flux, STATE, 13",
+        "flux, EVENTS, 9",
         "flux, FIRST_UPDATES, 4",
-        "jgroups tuned, STATE, 12",
-        "jgroups tuned, EVENTS, 7"
+        "flux inline, STATE, 13",
+        "jgroups tuned, STATE, 13",
+        "jgroups tuned, EVENTS, 9"
     })
     @Tag("long")
     void allUpdatesReachTheSubscriberOfAnotherProcess(String library, Kind kind, int count) throws IOException {
         try (ProcessTrial trial = new ProcessTrial(kind, 2, 100)) {
             trial.start(Library.named(library));
+            if (kind.needsRestingCompilers()) {
+                assertThat(trial.warmUp())
+                        .as("the compilers rest in the first round")
+                        .isFalse();
+            }
             Map<Figure, Double> figures = trial.measure();
 
             assertThat(figures).hasSize(count).containsEntry(Figure.LOST, 0.0);
@@ -139,12 +145,15 @@ class ProcessTrialTest {
         }
     }
 
+    /** The kinds with a class archive are left out, since the JVM archives only the classes of jars. */
     @ParameterizedTest
     @CsvSource({
         "flux, STALL",
+        "flux, TUNED_EVENTS",
         "flux, TLS",
         "flux, JOIN",
         "flux, READS",
+        "flux, DECODED_READS",
         "flux, JSON_READS",
         "flux, LIVE_MAP_READS",
         "flux, START",
