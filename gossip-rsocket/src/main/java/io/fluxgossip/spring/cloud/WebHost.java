@@ -1,7 +1,8 @@
 package io.fluxgossip.spring.cloud;
 
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.net.NetworkInterface;
 import org.springframework.core.env.Environment;
 
 /** Chooses the host under which the web server of this instance is registered. */
@@ -26,10 +27,11 @@ final class WebHost {
             InetAddress server = InetAddress.getByName(serverHost);
             InetAddress node = InetAddress.getByName(nodeHost);
             boolean isBehindSidecar = server.isLoopbackAddress() && !node.isLoopbackAddress();
-            return server.isAnyLocalAddress() || server.equals(node) || isBehindSidecar
+            boolean isAdvertisedInCode = !node.isLoopbackAddress() && NetworkInterface.getByInetAddress(node) == null;
+            return server.isAnyLocalAddress() || server.equals(node) || isBehindSidecar || isAdvertisedInCode
                     ? nodeHost
-                    : server.getHostAddress();
-        } catch (UnknownHostException advertisedInCode) {
+                    : serverHost.strip();
+        } catch (IOException knownOnlyToOthers) {
             return nodeHost;
         }
     }

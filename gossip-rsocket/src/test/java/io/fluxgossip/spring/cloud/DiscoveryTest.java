@@ -309,6 +309,14 @@ public class DiscoveryTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"127.0.0.1:8080, false", "http://orders, false", "[::1]:8080, false", "[::1], true", "fe80::1, true"})
+    void publishedHostHasNeitherSchemeNorPort(String host, boolean isValid) {
+        Applications.shop()
+                .withPropertyValues("fluxgossip.discovery-host=" + host)
+                .run(context -> assertThat(context.getStartupFailure() == null).isEqualTo(isValid));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {0, 65_536})
     void publishedPortMustBeAPort(int port) {
         Applications.shop()
@@ -323,12 +331,13 @@ public class DiscoveryTest {
         "'', '', 192.0.2.1, 192.0.2.1",
         "0.0.0.0, '', 192.0.2.1, 192.0.2.1",
         "::, '', 192.0.2.1, 192.0.2.1",
-        "192.0.2.2, '', 192.0.2.1, 192.0.2.2",
+        "192.0.2.2, '', 192.0.2.1, 192.0.2.1",
+        "localhost, '', 127.0.0.2, localhost",
         "192.0.2.2, '', 127.0.0.1, 192.0.2.2",
         "127.0.0.2, '', 127.0.0.1, 127.0.0.2",
         "127.0.0.1, '', localhost, localhost",
         "127.0.0.1, '', 192.0.2.1, 192.0.2.1",
-        "192.0.2.2, 192.0.2.9:7400, 192.0.2.9, 192.0.2.9"
+        "127.0.0.2, 127.0.0.1:7400, 127.0.0.1, 127.0.0.1"
     })
     void specificAddressOfTheServerIsRegisteredUnlessThatOfTheNodeCanWork(
             String server, String advertise, String node, String registered) {
@@ -371,6 +380,10 @@ public class DiscoveryTest {
                     .extracting(ServiceInstance::getHost)
                     .containsExactly("b");
             assertThat(all.get(0).instancesOf("ORDERS")).isEmpty();
+
+            cluster.node("n2").leave().subscribe();
+            cluster.advance(Duration.ofSeconds(5));
+            assertThat(all.get(0).instancesOf("Orders")).isEmpty();
         }
     }
 
