@@ -52,18 +52,17 @@ public final class ParkedCalls {
     private static final ThreadLocal<@Nullable Update> RUNNING_UPDATE = new ThreadLocal<>();
 
     /**
-     * A call in the queues of its topic and of its caller.
+     * A call that waits in two queues: that of its topic, and its <i>lane</i>.
      *
-     * @param caller a thread; an {@link Update}, for the calls of its function; a new object, for a call that follows
-     *     only those to its topic; or the topic itself, whose queue then serves as both, so that no slow update lets
-     *     the call overtake
+     * @param lane the {@linkplain #callerOf caller}. A wait of the library has none: its lane is a new object if it
+     *     follows only the calls to its topic, or the topic itself if no slow update may let it overtake those
      */
-    private record Parked(long number, OfTopic topic, Object caller, Consumer<Parked> resume) {}
+    private record Parked(long number, OfTopic topic, Object lane, Consumer<Parked> resume) {}
 
     private final Loop loop;
     private final Callable<Boolean> isDiscovering;
 
-    /** The parked calls of each topic and of each caller, oldest first. No queue is empty. */
+    /** The parked calls of each topic and of each lane, oldest first. No queue is empty. */
     private final Map<Object, Set<Parked>> queues = new LinkedHashMap<>();
 
     /** The calls that have become the first of a queue, and so may be able to run. */
@@ -90,7 +89,7 @@ public final class ParkedCalls {
         this.isDiscovering = isDiscovering;
     }
 
-    /** Returns the caller among whose calls one of this thread keeps its place. */
+    /** Returns the <i>caller</i>, whose calls keep their order: the thread, or the update whose function it runs. */
     static Object callerOf(Thread thread) {
         return Objects.requireNonNullElse(RUNNING_UPDATE.get(), thread);
     }
@@ -122,8 +121,8 @@ public final class ParkedCalls {
          * @param onDropped runs instead of the call if that is cancelled first
          * @return cancels the call, from any thread
          */
-        Disposable runOrPark(Object caller, Runnable call, Runnable onDropped) {
-            Parked parked = park(this, caller, self -> {
+        Disposable runOrPark(Object lane, Runnable call, Runnable onDropped) {
+            Parked parked = park(this, lane, self -> {
                 remove(self);
                 call.run();
             });
@@ -153,13 +152,13 @@ public final class ParkedCalls {
             return whenResumed(new Object());
         }
 
-        /** Completes after the parked calls to this topic. As their caller, the topic follows them in any case. */
+        /** Completes after the parked calls to this topic. It follows them even behind a slow update. */
         public Mono<Void> afterAllCalls() {
             return Mono.defer(() -> mayPark() ? whenResumed(this) : Mono.empty());
         }
 
-        private Mono<Void> whenResumed(Object caller) {
-            return Mono.create(sink -> loop.run(() -> runOrPark(caller, sink::success, () -> {})));
+        private Mono<Void> whenResumed(Object lane) {
+            return Mono.create(sink -> loop.run(() -> runOrPark(lane, sink::success, () -> {})));
         }
 
         /** Lets the calls to this topic go on. */
@@ -221,7 +220,7 @@ public final class ParkedCalls {
     }
 
     /** Queues a call, and resumes it at once if it need not wait. */
-    private Parked park(OfTopic topic, Object caller, Consumer<Parked> resume) {
+    private Parked park(OfTopic topic, Object lane, Consumer<Parked> resume) {
         if (topic.isUnchecked()) {
             if (awaited.isEmpty()) {
                 deadline = endOfWait().subscribe(due -> onDeadline(), closed -> {});
@@ -229,8 +228,8 @@ public final class ParkedCalls {
             awaited.add(topic);
             isAwaitingChecks = true;
         }
-        Parked call = new Parked(++lastNumber, topic, caller, resume);
-        List.of(topic, caller)
+        Parked call = new Parked(++lastNumber, topic, lane, resume);
+        List.of(topic, lane)
                 .forEach(owner -> queues.computeIfAbsent(owner, first -> new LinkedHashSet<>())
                         .add(call));
         candidates.add(call);
@@ -243,7 +242,7 @@ public final class ParkedCalls {
     }
 
     private void remove(Parked call) {
-        for (Object owner : List.of(call.topic, call.caller)) {
+        for (Object owner : List.of(call.topic, call.lane)) {
             Set<Parked> queue = queues.getOrDefault(owner, new HashSet<>());
             queue.remove(call);
             if (queue.isEmpty()) {
@@ -255,9 +254,9 @@ public final class ParkedCalls {
     }
 
     private boolean mayResume(Parked call) {
-        boolean followsTopic = keepsOrderOfTopics && !(call.caller instanceof Update) && !loop.isClosed();
+        boolean followsTopic = keepsOrderOfTopics && !(call.lane instanceof Update) && !loop.isClosed();
         return !call.topic.isUnchecked()
-                && isFirstOf(call.caller, call)
+                && isFirstOf(call.lane, call)
                 && (!followsTopic || isFirstOf(call.topic, call));
     }
 
