@@ -2,12 +2,15 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -55,18 +58,37 @@ class CommandLineTest {
         this.baseline = baseline;
     }
 
-    private Path released() {
-        return baseline.file("gossip.jar");
-    }
-
-    private static Program.Result run(Path jar, String input, String... arguments) {
-        String[] command = Stream.concat(Stream.of("-jar", jar.toString()), Stream.of(arguments))
+    private static String[] command(Path jar, String... arguments) {
+        return Stream.concat(Stream.of("-jar", jar.toString()), Stream.of(arguments))
                 .toArray(String[]::new);
-        return RESULTS.computeIfAbsent(List.of(input, List.of(command)), key -> Program.java(input, command));
     }
 
-    private static Collection<String> options(Path jar, String command) {
-        return OPTION.matcher(String.join("\n", run(jar, "", command, "--help").lines()))
+    private static Program.Result today(String input, String... arguments) {
+        return RESULTS.computeIfAbsent(
+                List.of(input, List.of(arguments)), key -> Program.java(input, command(Build.COMMAND_LINE, arguments)));
+    }
+
+    /**
+     * Returns the baseline's result. It is kept for later builds once it has passed the check and has ended like this
+     * build, so that a run that the machine has disturbed is not.
+     */
+    private Program.Result released(Consumer<Program.Result> check, String input, String... arguments)
+            throws IOException {
+        List<String> inputs =
+                Stream.concat(Stream.of(input), Stream.of(arguments)).toList();
+        Path kept = KeptOutput.of(baseline).files(inputs, directory -> {
+            Program.Result result = Program.java(input, command(baseline.file("gossip.jar"), arguments));
+            assertThat(today(input, arguments).exit()).as("exit code").isEqualTo(result.exit());
+            check.accept(result);
+            Files.writeString(directory.resolve("exit"), String.valueOf(result.exit()));
+            Files.write(directory.resolve("lines"), result.lines());
+        });
+        return new Program.Result(
+                Integer.parseInt(Files.readString(kept.resolve("exit"))), Files.readAllLines(kept.resolve("lines")));
+    }
+
+    private static Collection<String> options(Program.Result help) {
+        return OPTION.matcher(String.join("\n", help.lines()))
                 .results()
                 .map((MatchResult option) -> option.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -75,9 +97,8 @@ class CommandLineTest {
     @ParameterizedTest
     @ValueSource(strings = {"node", "demo", "doctor", "simulate", "replay", "export", "store", "maelstrom"})
     void everyOptionOfBaselineStillExists(String command) throws Exception {
-        Collection<String> before = options(released(), command);
-        assertThat(before).isNotEmpty();
-        assertThat(options(Build.COMMAND_LINE, command)).containsAll(before);
+        Program.Result before = released(help -> assertThat(options(help)).isNotEmpty(), "", command, "--help");
+        assertThat(options(today("", command, "--help"))).containsAll(options(before));
     }
 
     @Test
@@ -85,9 +106,9 @@ class CommandLineTest {
         String[] node = {
             "node", "--name", "a", "--bind", "127.0.0.1:0", "--topic", "flags", "--counter", "hits", "--set", "tags"
         };
-        Program.Result before = run(released(), SESSION, node);
-        Program.Result after = run(Build.COMMAND_LINE, SESSION, node);
-        assertThat(JsonFields.of(before.lines())).hasSizeGreaterThan(50);
+        Program.Result before =
+                released(session -> assertThat(JsonFields.of(session.lines())).hasSizeGreaterThan(50), SESSION, node);
+        Program.Result after = today(SESSION, node);
         assertThat(JsonFields.missing(before.lines(), after.lines())).isEmpty();
         assertThat(after.exit()).isEqualTo(before.exit());
     }
@@ -95,10 +116,9 @@ class CommandLineTest {
     @Test
     void everyOutputFieldOfBaselineSimulationStillExists() throws Exception {
         String[] simulate = {"simulate", "--nodes", "10", "--runs", "3", "--json"};
-        List<String> before = run(released(), "", simulate).lines();
-        assertThat(JsonFields.missing(
-                        before, run(Build.COMMAND_LINE, "", simulate).lines()))
-                .isEmpty();
+        List<String> before =
+                released(run -> assertThat(run.exit()).isZero(), "", simulate).lines();
+        assertThat(JsonFields.missing(before, today("", simulate).lines())).isEmpty();
     }
 
     @ParameterizedTest
@@ -116,7 +136,8 @@ class CommandLineTest {
             })
     void exitCodesAreTheSame(String arguments) throws Exception {
         String[] words = arguments.isEmpty() ? new String[0] : arguments.split(" ", -1);
-        assertThat(run(Build.COMMAND_LINE, "", words).exit())
-                .isEqualTo(run(released(), "", words).exit());
+        assertThat(today("", words).exit())
+                .isEqualTo(released(run -> assertThat(run.lines()).isNotEmpty(), "", words)
+                        .exit());
     }
 }

@@ -31,7 +31,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredDataTest {
 
     private static final Path DATA = Path.of("data");
+    private static final String DUMP = "n1.dump.jsonl";
+    private static final String RECORDING = "recording.jsonl";
     private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    /** Shared by the tests, so that this build writes its store once and not once for each baseline. */
+    @TempDir
+    private static Path outputOfThisBuild = Path.of("replaced");
 
     private final Path directory;
 
@@ -82,14 +88,14 @@ class StoredDataTest {
         }
     }
 
-    private void copy(String version, String name) throws IOException {
-        Files.copy(DATA.resolve(version).resolve(name + ".mv"), directory.resolve(name + ".mv"));
+    private void copy(Path from, String name) throws IOException {
+        Files.copy(from.resolve(name + ".mv"), directory.resolve(name + ".mv"));
     }
 
     @ParameterizedTest
     @CsvSource({"c2d4ab5, n1", "c2d4ab5, n2", "76dcdc2, n1", "76dcdc2, n2"})
     void storeFileOfBaselineOpensWithAllData(String version, String name) throws IOException {
-        copy(version, name);
+        copy(DATA.resolve(version), name);
         assertThat(read(name)).isEqualTo(written());
         assertThat(read(name)).as("opened again").isEqualTo(written());
     }
@@ -100,18 +106,35 @@ class StoredDataTest {
     @Tag("api-and-data")
     void storeDumpAndRecordingOfEachBaselineAreReadCompletely(Baseline baseline) throws IOException {
         String jar = baseline.file("gossip.jar").toString();
-        Path store = directory.resolve("n1.mv");
-        Path recording = directory.resolve("recording.jsonl");
-        succeed("-cp", jar, DATA.resolve("WriteData.java").toString(), directory.toString());
-        succeed("-jar", jar, "demo", "--once", "--record", recording.toString());
-        String dump = dump(jar, store);
+        KeptOutput output = KeptOutput.of(baseline);
+        Path stored = storeAndDump(output, jar);
+        Path recorded = output.files(List.of("a recording of the demo, and its replay"), files -> {
+            String recording = files.resolve(RECORDING).toString();
+            succeed("-jar", jar, "demo", "--once", "--record", recording);
+            Files.write(files.resolve("replay"), succeed("-jar", jar, "replay", recording));
+        });
 
+        copy(stored, "n1");
+        copy(stored, "n2");
         assertThat(List.of(read("n1"), read("n2"))).containsOnly(written());
-        Files.delete(store);
-        assertRestored(dump);
-        assertThat(succeed("-jar", Build.COMMAND_LINE.toString(), "replay", recording.toString()))
+        Files.delete(directory.resolve("n1.mv"));
+        assertRestored(Files.readString(stored.resolve(DUMP)));
+        assertThat(succeed(
+                        "-jar",
+                        Build.COMMAND_LINE.toString(),
+                        "replay",
+                        recorded.resolve(RECORDING).toString()))
                 .isNotEmpty()
-                .hasSameSizeAs(succeed("-jar", jar, "replay", recording.toString()));
+                .hasSameSizeAs(Files.readAllLines(recorded.resolve("replay")));
+    }
+
+    /** Returns a directory with the two store files that this jar writes, and with its dump of the first. */
+    private static Path storeAndDump(KeptOutput output, String jar) throws IOException {
+        Path program = DATA.resolve("WriteData.java");
+        return output.files(List.of("two stores and a dump", Files.readString(program)), files -> {
+            succeed("-cp", jar, program.toString(), files.toString());
+            Files.writeString(files.resolve(DUMP), dump(jar, files.resolve("n1.mv")));
+        });
     }
 
     /** Earlier versions passed the name to H2, which has stored the data where it expands that name to. */
@@ -144,14 +167,13 @@ class StoredDataTest {
     @NeedsBaselines
     @Tag("api-and-data")
     void storeOfThisBuildIsReadCompletelyByEachBaseline(Baseline baseline) throws IOException {
-        String jar = Build.COMMAND_LINE.toString();
+        Path stored = storeAndDump(new KeptOutput(outputOfThisBuild), Build.COMMAND_LINE.toString());
         Path store = directory.resolve("n1.mv");
-        succeed("-cp", jar, DATA.resolve("WriteData.java").toString(), directory.toString());
-        String expected = dump(jar, store);
+        copy(stored, "n1");
 
         String dump = dump(baseline.file("gossip.jar").toString(), store);
 
-        assertThat(dump).hasLineCount((int) expected.lines().count());
+        assertThat(dump).hasLineCount(Files.readAllLines(stored.resolve(DUMP)).size());
         Files.delete(store);
         assertRestored(dump);
     }
@@ -172,7 +194,7 @@ class StoredDataTest {
     @ValueSource(strings = {"c2d4ab5", "76dcdc2"})
     @Tag("slow")
     void aDumpIsRestored(String version) throws IOException {
-        assertRestored(Files.readString(DATA.resolve(version).resolve("n1.dump.jsonl")));
+        assertRestored(Files.readString(DATA.resolve(version).resolve(DUMP)));
     }
 
     private void assertRestored(String dump) {
@@ -200,7 +222,7 @@ class StoredDataTest {
                 "-jar",
                 Build.COMMAND_LINE.toString(),
                 "replay",
-                DATA.resolve(version).resolve("recording.jsonl").toString());
+                DATA.resolve(version).resolve(RECORDING).toString());
         assertThat(replayed.exit()).isZero();
         assertThat(replayed.lines()).hasSize(events);
     }
@@ -208,7 +230,7 @@ class StoredDataTest {
     /** Checks that the comparison itself detects missing data. */
     @Test
     void storeWithMissingTopicFailsComparison() throws IOException {
-        copy("c2d4ab5", "n1");
+        copy(DATA.resolve("c2d4ab5"), "n1");
         try (MVStore store = MVStore.open(directory.resolve("n1.mv").toString())) {
             Set.copyOf(store.getMapNames()).stream()
                     .filter(name -> name.contains("plain"))
