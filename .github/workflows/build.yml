@@ -25,18 +25,44 @@ jobs:
           cache: maven
       - run: mvn -B -ntp verify
 
-  both-tiers:
+  # All stages run each night and on request, and the default ones for each push.
+  stages:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        env:
+          GROUP: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}
+        # The job fast-tier runs the stage `fast`.
+        run: |
+          names="$(.ci/run --list "$GROUP" | jq -Rnc '[inputs] - ["fast"]')"
+          echo "names=$names" >> "$GITHUB_OUTPUT"
+
+  stage:
+    needs: stages
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.stages.outputs.names) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
     steps:
       # With the whole history: the compatibility tests build the baselines from it.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      # Each stage has a cache of its own, since only the first job can save under a key. After a new baseline, the
+      # stage starts from its previous cache, and builds only that baseline.
       - uses: actions/cache@v4
         with:
           path: ~/.cache/flux-gossip
-          key: ${{ hashFiles('.ci/baseline', 'compatibility/baselines.txt') }}
+          key: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-${{ hashFiles('compatibility/baselines.txt') }}
+          restore-keys: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-
+      - run: mkdir -p ~/.cache/flux-gossip
       # The consumers run on each of them; the last one builds.
       - uses: actions/setup-java@v4
         with:
@@ -46,8 +72,7 @@ jobs:
             21
             17
           cache: maven
-      # promtool evaluates the alerts.
-      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus
-      # All stages run each night and on request.
-      - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}
+      # promtool evaluates the alerts, and the guide's shop runs behind nginx.
+      - if: matrix.stage == 'long'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus nginx
+      - run: .ci/run ${{ matrix.stage }}
