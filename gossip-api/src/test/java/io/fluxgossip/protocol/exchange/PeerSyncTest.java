@@ -17,6 +17,8 @@ import io.fluxgossip.protocol.store.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The phases of the conversation with a peer, its timeouts, and the order of its requests. */
 class PeerSyncTest {
@@ -135,6 +137,33 @@ class PeerSyncTest {
         assertThat(sync.isQuiet()).isFalse();
         sync.onConnected();
         assertThat(sync.isQuiet()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 5000, 1000, 100, false",
+        "true, 5000, 1000, 101, true",
+        "true, 5000, 1001, 1, true",
+        "true, 5000, 200, 20, false",
+        "true, 5000, 200, 21, true",
+        "false, 0, 1000, 100, false",
+        "false, 0, 1000, 101, true",
+        "false, 0, 60000, 1, true",
+        "false, 1000, 1000, 1, true"
+    })
+    void onlyAShortProbeOrFirstExchangeReplacesAFrequentRound(
+            boolean isProbe, long connectedMillis, long intervalMillis, long runningMillis, boolean waits) {
+        sync.onConnected();
+        conversations.pass(sync.link().openedMillis() + connectedMillis - context.nowMillis());
+        if (isProbe) {
+            sync.probe();
+        } else {
+            send();
+        }
+        conversations.pass(runningMillis);
+
+        assertThat(sync.addRound(intervalMillis)).isEqualTo(waits);
+        assertThat(sync.waitingRounds().contains(intervalMillis)).isEqualTo(waits);
     }
 
     @Test
