@@ -89,8 +89,17 @@ class LedgerTest {
     }
 
     private static void assertCostsAsRecorded(int nodes, List<Event> events, List<Cuts> cuts) throws IOException {
+        List<Ledger.Run> runs = Ledger.Run.all(events, cuts, List.of(1L));
         Ledger measured = new Ledger();
-        Ledger.Run.all(events, cuts, List.of(1L)).forEach(run -> measured.putAll(Ledger.measure(run, nodes)));
+        runs.parallelStream()
+                .filter(run -> run.event() != Event.HEAP)
+                .map(run -> Ledger.measure(run, nodes))
+                .forEachOrdered(measured::putAll);
+        // This event measures the heap of the whole JVM, so nothing may run beside it.
+        runs.stream()
+                .filter(run -> run.event() == Event.HEAP)
+                .map(run -> Ledger.measure(run, nodes))
+                .forEach(measured::putAll);
         assertThat(measured.excessesOver(Ledger.read(RECORDED)))
                 .as("costs have grown; if that is right, record them again: mvn -q package -pl benchmarks -am -Pquick"
                         + " && java -jar benchmarks/target/benchmarks.jar ledger --events EVENT --nodes " + nodes)

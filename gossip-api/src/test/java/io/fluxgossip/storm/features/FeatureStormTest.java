@@ -58,12 +58,12 @@ class FeatureStormTest {
                 Feature.PARTITIONS,
                 Feature.LEAVES,
                 Feature.SHORT_RETENTION);
-        for (long seed = 1; seed <= 48; seed++) {
+        LongStream.rangeClosed(1, 48).parallel().forEach(seed -> {
             Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
             assertThat(FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}))
                     .as("seed %d", seed)
                     .isEmpty();
-        }
+        });
     }
 
     private static void run(String name, int inBuilds, Set<Feature> on, Set<Feature> off) {
