@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 /** Finds the tests of a baseline that are the same in the work tree, so that other stages run them. */
 final class UnchangedTests {
 
+    /** Matches the lines that only let a class run beside others. They do not change what it checks. */
+    private static final String ONLY_FOR_SCHEDULING = "^(@Tag\\(\"virtual-time\"\\)|import .*\\.Tag;)$";
+
     private UnchangedTests() {}
 
     /** Returns the names of the baseline's test classes of gossip-api that are unchanged. */
@@ -27,7 +30,8 @@ final class UnchangedTests {
                         "-C",
                         Build.ROOT.toString(),
                         "diff",
-                        "--name-only",
+                        "--numstat",
+                        "--ignore-matching-lines=" + ONLY_FOR_SCHEDULING,
                         "--no-renames",
                         baseline.commit(),
                         "--",
@@ -36,7 +40,11 @@ final class UnchangedTests {
         if (diff.exit() != 0) {
             throw new IllegalStateException(String.join("\n", diff.lines()));
         }
-        return in(baseline.file("gossip-api-tests"), diff.lines());
+        List<String> changed = diff.lines().stream()
+                .filter(line -> !line.startsWith("0\t0\t"))
+                .map(line -> line.substring(line.lastIndexOf('\t') + 1))
+                .toList();
+        return in(baseline.file("gossip-api-tests"), changed);
     }
 
     /**

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joins, departures and cuts cost little, and a cluster whose pairs are mostly unconnected still does its work. */
 @Tag("slow")
+@Tag("virtual-time")
 class ChangingMembersTest {
 
     private static final TopicSpec<String, String> PRICES = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());

@@ -34,6 +34,7 @@ import reactor.core.publisher.Mono;
  * Checks that the state of departed nodes is purged on time and leaves values correct. Retention times are minutes
  * instead of days.
  */
+@Tag("virtual-time")
 class DepartedNodesTest {
     private static final TopicSpec<String, String> TEXTS = TopicSpec.of("texts", Codec.utf8(), Codec.utf8());
     private static final MergingSpec<CounterTopic<String>> HITS =

@@ -37,6 +37,7 @@ import reactor.core.publisher.Mono;
 
 /** A topic works among its holders, however many other members there are. */
 @Tag("slow")
+@Tag("virtual-time")
 class FewHoldersTest {
 
     private static final Mode ASYNC = Mode.async(Duration.ofSeconds(1));

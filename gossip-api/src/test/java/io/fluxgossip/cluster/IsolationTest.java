@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that an isolated node reports its isolation, and that partitions of any duration heal. */
+@Tag("virtual-time")
 class IsolationTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(

@@ -45,6 +45,7 @@ import reactor.core.publisher.Mono;
  * {@code -Dgossip.days=30} compares day 30 with day 10.
  */
 @Tag("long")
+@Tag("virtual-time")
 class LongRunningClusterTest {
     private static final int DAYS = Integer.getInteger("gossip.days", 5);
 

@@ -40,6 +40,7 @@ import reactor.core.publisher.Mono;
 
 /** Each update crosses a line of limited bandwidth once, and no key waits for long. */
 @Tag("slow")
+@Tag("virtual-time")
 class ThinLineTest {
 
     private static final int LINE = 250_000;

@@ -30,6 +30,7 @@ import reactor.core.publisher.Flux;
 
 /** Confirmations leave a thin line to the writes that they wait for. */
 @Tag("slow")
+@Tag("virtual-time")
 class ConfirmationsOnThinLineTest {
 
     private static final int BYTES_PER_SECOND = 20_000;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that {@code converged()} advances during continuous writes. Time is virtual; each test prints its row for
  * docs/reference/costs.md.
  */
+@Tag("virtual-time")
 class ConvergedUnderLoadTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** A node that has just started gets new events at once, counts those that it misses, and overloads no member. */
+@Tag("virtual-time")
 class CatchingUpTest {
 
     private static final EventSpec<byte[]> ORDERS = TopicSpec.events("orders", Codec.bytes());

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that {@code ChronoUnit.FOREVER} is either treated as the longest supported duration or refused with a message.
  */
+@Tag("virtual-time")
 class LongDurationsTest {
 
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();

@@ -37,6 +37,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A node that refuses entries for lack of room does not become ready without them, and causes no loss on others. */
+@Tag("virtual-time")
 class FullNodeTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

@@ -39,6 +39,7 @@ import reactor.core.publisher.Mono;
 
 /** Checks that bookkeeping ends, and that work follows what changes instead of what is held. */
 @Tag("slow")
+@Tag("virtual-time")
 class OldClusterTest {
 
     private static final MergingSpec<SiblingsTopic<String, String>> NOTES =

@@ -45,6 +45,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 
 /** A node is stale within the limit when it lacks old writes, and not otherwise. */
+@Tag("virtual-time")
 class StaleAfterTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());

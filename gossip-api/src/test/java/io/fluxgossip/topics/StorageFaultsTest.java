@@ -41,6 +41,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** No failed or hanging call of a storage costs stored data, and a start needs no room for all stored topics. */
+@Tag("virtual-time")
 class StorageFaultsTest {
 
     private static final TopicSpec<String, String> SPEC =

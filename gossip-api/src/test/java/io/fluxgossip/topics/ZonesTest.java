@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** A write crosses into each other zone once, and still reaches all holders at once. */
+@Tag("virtual-time")
 class ZonesTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());

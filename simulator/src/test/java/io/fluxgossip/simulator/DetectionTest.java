@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accuracy, latency and cost of failure detection. Tests that set the period use 300 ms. */
+@Tag("virtual-time")
 class DetectionTest {
 
     private static final Duration PERIOD = Duration.ofMillis(300);

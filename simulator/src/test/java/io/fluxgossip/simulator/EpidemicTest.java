@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares the number of async rounds that one update needs to reach all nodes with the theory of anti-entropy. */
 @Tag("long")
+@Tag("virtual-time")
 class EpidemicTest {
 
     private static final int SEEDS = 400;

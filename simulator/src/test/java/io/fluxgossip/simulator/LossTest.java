@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * each, 100 ms latency, 10% loss, 50 updates per second from random nodes, and a round every ten seconds.
  */
 @Tag("long")
+@Tag("virtual-time")
 class LossTest {
 
     private static final int NODES = 25;

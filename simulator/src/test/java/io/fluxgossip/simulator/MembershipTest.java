@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** 100 nodes that probe every 300 ms, and keep connections to all. */
 @Tag("slow")
+@Tag("virtual-time")
 class MembershipTest {
 
     private static final int NODES = 100;

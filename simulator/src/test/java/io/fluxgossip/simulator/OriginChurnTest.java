@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
  * advances in steps of half an hour, and many nodes run in each step.
  */
 @Tag("long")
+@Tag("virtual-time")
 class OriginChurnTest {
 
     private static final int ORIGINS = SampleSize.of(30_000, 100_000);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Redundancy and hop count of the push tree, with five neighbours per node. */
+@Tag("virtual-time")
 class PushTreeTest {
 
     private static final String TOPIC = "t";

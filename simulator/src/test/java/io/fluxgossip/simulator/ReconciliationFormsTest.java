@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replicas converge with every form of reconciliation, in both modes and with every direction of exchange. */
+@Tag("virtual-time")
 class ReconciliationFormsTest {
 
     private static final String TOPIC = "t";

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A divergence of two large replicas is repaired during writes, at a cost proportional to the number of differences.
  */
+@Tag("virtual-time")
 class RepairCostTest {
 
     private static final String TOPIC = "t";

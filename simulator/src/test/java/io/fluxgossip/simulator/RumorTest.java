@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares rumor spreading with published figures, using aligned rounds and no latency, and checks that rumors end. */
+@Tag("virtual-time")
 class RumorTest {
 
     private static final String TOPIC = "t";

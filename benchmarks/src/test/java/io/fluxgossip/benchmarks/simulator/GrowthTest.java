@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
 /** Checks that the number of rounds until all nodes have an update grows as the formulas predict. */
+@Tag("virtual-time")
 class GrowthTest {
 
     private final StringWriter progress = new StringWriter();

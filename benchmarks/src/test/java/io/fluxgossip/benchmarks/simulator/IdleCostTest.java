@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that exchanges between equal nodes take only a few bytes on the wire, regardless of the size of the state. */
 @Tag("long")
+@Tag("virtual-time")
 class IdleCostTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);

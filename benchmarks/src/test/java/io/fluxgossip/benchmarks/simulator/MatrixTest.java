@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The default form of digest costs little more than the best one. */
+@Tag("virtual-time")
 class MatrixTest {
 
     private static final Path PAGE = Path.of("../docs/internals/reconciliation.md");

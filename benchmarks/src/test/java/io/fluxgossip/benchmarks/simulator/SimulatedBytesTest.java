@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the message sizes that simulations count equal the sizes that the transport encodes. */
 @Tag("long")
+@Tag("virtual-time")
 class SimulatedBytesTest {
 
     private static final String TOPIC = "topic";

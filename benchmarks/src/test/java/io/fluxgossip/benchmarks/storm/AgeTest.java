@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks that the costs of a cluster level off. Half of each run takes more than the day for which senders are kept.
  */
+@Tag("virtual-time")
 class AgeTest {
 
     private final Path directory;

@@ -31,6 +31,7 @@ import reactor.core.publisher.Mono;
  * leaves out what an empty topic takes, so that has a bound of its own.
  */
 @Tag("slow")
+@Tag("virtual-time")
 class AgedHeapEstimateTest {
 
     private static final int KEYS = 300;

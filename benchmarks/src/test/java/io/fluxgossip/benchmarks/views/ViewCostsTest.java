@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A change that affects one row costs little, however many rows and subscribers there are. */
 @Tag("long")
+@Tag("virtual-time")
 class ViewCostsTest {
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Nodes save dials to probers when many members fail at once. Members that only dial out depend on those probers. */
 @Tag("long")
+@Tag("virtual-time")
 class LostZoneTest {
 
     private static final int SURVIVORS = 50;

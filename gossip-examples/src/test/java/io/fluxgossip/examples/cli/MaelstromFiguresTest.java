@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * 20 seconds. Time is virtual, so the figures are the same on every machine.
  */
 @Tag("long")
+@Tag("virtual-time")
 class MaelstromFiguresTest {
 
     private static final long SEED = TestSeeds.one();

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** A Maelstrom test with a partition: nothing that was acknowledged is lost. */
+@Tag("virtual-time")
 class MaelstromPartitionTest {
 
     private static final long SEED = TestSeeds.one();

@@ -20,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Compares the output of {@code gossip simulate} with published and computed results. */
+@Tag("virtual-time")
 class SimulateTest {
 
     private final StringWriter out = new StringWriter();
