@@ -92,7 +92,8 @@ public final class ProcessTables {
                         millis, each -> each >= LoadCurve.OVERLOADED_MILLIS ? "overloaded" : NumberText.measured(each));
     }
 
-    private static Table figures(Result result, String firstHeading) {
+    /** Returns the comparison, and below it a table of the figures that no other library has. */
+    private static String figures(Result result, String firstHeading) {
         // The variant with inline subscribers appears only in the load curve.
         List<Library> columns = measured(result).stream()
                 .filter(library -> !library.equals(Library.INLINE))
@@ -101,9 +102,18 @@ public final class ProcessTables {
         List<String> headings = cells(firstHeading, columns, library -> "`" + library + "`");
         headings.addAll(compares ? List.of("`flux` / best other") : List.of());
         Table table = new Table(headings);
+        Table alone = new Table("Without a comparison", "`flux`");
         for (Kind kind : Kind.values()) {
             for (Figure figure : Figure.COMPARED) {
-                if (isMeasured(result, kind, figure)) {
+                List<Library> having = columns.stream()
+                        .filter(library ->
+                                !result.of(kind, library).spread(figure).isEmpty())
+                        .toList();
+                if (compares && having.equals(List.of(Library.FLUX))) {
+                    alone.row(
+                            kind.label + ": " + figure,
+                            NumberText.spread(result.of(kind, Library.FLUX).spread(figure)));
+                } else if (!having.isEmpty()) {
                     List<String> row = cells(
                             kind.label + ": " + figure,
                             columns,
@@ -114,7 +124,7 @@ public final class ProcessTables {
                 }
             }
         }
-        return table;
+        return alone.hasRows() ? table + "\n" + alone : table.toString();
     }
 
     /** Formats the ratios from the same turns, with "ahead" or "behind" only if all turns agree. */

@@ -25,6 +25,10 @@ final class Table {
         return this;
     }
 
+    boolean hasRows() {
+        return toString().lines().count() > 2;
+    }
+
     @Override
     public String toString() {
         return text.toString();

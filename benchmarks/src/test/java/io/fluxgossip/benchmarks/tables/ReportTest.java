@@ -130,6 +130,23 @@ class ReportTest {
     }
 
     @Test
+    void figureThatNoOtherLibraryHasStandsInATableOfItsOwn() {
+        List<Library> both = List.of(Library.FLUX, Library.named("jgroups"));
+        Map<Library, Turns<Figure>> turns = Turns.measure(
+                both,
+                1,
+                (library, turn) ->
+                        library.isFlux() ? Map.of(Figure.MEDIAN, 1.0, Figure.P99, 2.0) : Map.of(Figure.MEDIAN, 1.0));
+
+        assertThat(ProcessTables.situations(new ProcessRuns.Result(3, both, Map.of(Kind.STATE, turns))))
+                .containsSubsequence(
+                        "| State: median, ms |",
+                        "\n\n| Without a comparison |",
+                        "| State: 99 %, ms | 2.00 (2.00 to 2.00) |\n")
+                .doesNotContain(NumberText.MISSING);
+    }
+
+    @Test
     void aFigureWithAWideRangeIsShownWithItsRange() {
         JmhRuns.Row noisy = new JmhRuns.Row("Noisy", 10, 11, "ns/op", 8);
         Spread heap = new Spread(List.of(1.0));
