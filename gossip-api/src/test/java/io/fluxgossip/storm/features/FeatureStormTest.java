@@ -21,9 +21,10 @@ import org.junit.jupiter.api.Test;
  * <ul>
  *   <li>{@code -Dstorm.on=COUNTERS,LIMITS} and {@code -Dstorm.off=CLOCKS} force {@link Feature}s on or off.
  *   <li>{@code -Dstorm.range=7,1000-3000} runs these seeds, one after the other.
- *   <li>{@code -Dstorm.members=40} gives large clusters 40 to 80 members and default settings.
+ *   <li>{@code -Dstorm.members=40} gives the seeds with {@code LARGE_CLUSTER} 40 to 80 members and default settings.
  *   <li>{@code -Dstorm.list=true} lists all failing seeds by kind of violation, and reduces none.
  *   <li>{@code -Dstorm.kind=counters} reports only the kinds of violation that contain this text.
+ *   <li>{@code -Dstorm.reductions=400} limits the number of runs that a reduction takes.
  * </ul>
  */
 @Tag("storm")
