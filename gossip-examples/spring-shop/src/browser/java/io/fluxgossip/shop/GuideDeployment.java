@@ -94,7 +94,7 @@ final class GuideDeployment implements AutoCloseable {
                 ChildJvm.of(
                         folder + File.pathSeparator + LIBRARIES,
                         "shop.ShopApplication",
-                        List.of("-Xmx200m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+                        ShopProcess.OPTIONS,
                         "--server.address=127.0.0.1",
                         withOwnPorts("--server.port=808" + instance),
                         withOwnPorts("--fluxgossip.bind=127.0.0.1:740" + instance)));
@@ -132,7 +132,8 @@ final class GuideDeployment implements AutoCloseable {
                 new ArrayList<>(List.of(ChildJvm.JAVA.resolveSibling("keytool").toString()));
         keytool.addAll(List.of("-genkeypair", "-alias", "shop", "-keyalg", "RSA", "-dname", "CN=shop"));
         keytool.addAll(List.of("-keystore", "shop.p12", "-storepass", PASSWORD));
-        run("keytool", new ProcessBuilder(keytool)).onExit().join();
+        Process generating = run("keytool", new ProcessBuilder(keytool));
+        Await.until("keytool has ended", () -> !generating.isAlive());
 
         KeyStore keys = KeyStore.getInstance(folder.resolve("shop.p12").toFile(), PASSWORD.toCharArray());
         writePem("shop.crt", "CERTIFICATE", keys.getCertificate("shop").getEncoded());

@@ -22,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +43,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.DefaultResourceLoader;
-import org.springframework.http.client.ReactorResourceFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -78,18 +74,6 @@ class GuideChatTest {
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments))
                 .as(errors.toString(StandardCharsets.UTF_8))
                 .isZero();
-    }
-
-    /** Gives each instance event loops of its own, since it closes them. */
-    @Configuration(proxyBeanMethods = false)
-    static class OwnEventLoops {
-        @Bean
-        ReactorResourceFactory loops() {
-            ReactorResourceFactory own = new ReactorResourceFactory();
-            own.setUseGlobalResources(false);
-            own.setShutdownQuietPeriod(Duration.ZERO);
-            return own;
-        }
     }
 
     /** A connection to a room. */
@@ -165,7 +149,7 @@ class GuideChatTest {
         ConfigurableApplicationContext instance = new SpringApplicationBuilder(
                         new DefaultResourceLoader(page),
                         Applications.Everything.class,
-                        OwnEventLoops.class,
+                        Applications.OwnEventLoops.class,
                         page.loadClass("shop.ChatSetup"),
                         page.loadClass("shop.Chat"))
                 .web(WebApplicationType.REACTIVE)
