@@ -24,7 +24,7 @@ final class KeptOutput {
         this.root = root;
     }
 
-    /** The output that is kept beside the jars of this baseline. */
+    /** Returns the output of this baseline, which is kept in the directory of its jars. */
     static KeptOutput of(Baseline baseline) {
         return new KeptOutput(baseline.file("output"));
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Finds the tests of a baseline that are the same in the work tree, so that other stages run them. */
 final class UnchangedTests {
 
-    /** Matches the lines that only let a class run beside others. They do not change what it checks. */
+    /** Matches the tag {@code virtual-time} and its import. They change when a class runs, not what it checks. */
     private static final String ONLY_FOR_SCHEDULING = "^(@Tag\\(\"virtual-time\"\\)|import .*\\.Tag;)$";
 
     private UnchangedTests() {}

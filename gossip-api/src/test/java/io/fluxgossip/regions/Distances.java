@@ -26,7 +26,7 @@ final class Distances {
 
     private Distances() {}
 
-    /** Returns the names of every third of so many nodes: {@code n3}, {@code n6} and so on for region 0. */
+    /** Returns the names of the nodes in one of three regions. Region 0 has {@code n3}, {@code n6} and so on. */
     static List<String> region(int region, int nodes) {
         return IntStream.rangeClosed(1, nodes)
                 .filter(number -> number % 3 == region)

@@ -44,7 +44,7 @@ import reactor.core.publisher.Mono;
  * One randomized run that checks how long a call waits. Faults leave the members with different states; then the faults
  * end, all members write, and one of them makes a call. It is the only call of the run, so that no other does its work.
  *
- * <p>Some runs also have {@link Circumstance}s, each of which adds to the bounds what the manual allows for it.
+ * <p>Some runs also have {@link Circumstance}s. Each extends the time limits by the delay that the manual allows.
  */
 public final class ProgressStorm implements LongConsumer {
 

@@ -23,7 +23,7 @@ final class Regions {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int KEYS = 1_000;
 
-    /** Number of writes of which each delay is the median. The nodes make them in turn. */
+    /** Number of writes for one median of a delay. The nodes take turns to write. */
     private static final int WRITES = 15;
 
     private final MeteredCluster cluster;

@@ -95,7 +95,7 @@ class LedgerTest {
                 .filter(run -> run.event() != Event.HEAP)
                 .map(run -> Ledger.measure(run, nodes))
                 .forEachOrdered(measured::putAll);
-        // This event measures the heap of the whole JVM, so nothing may run beside it.
+        // This event measures the heap of the whole JVM, so it runs alone.
         runs.stream()
                 .filter(run -> run.event() == Event.HEAP)
                 .map(run -> Ledger.measure(run, nodes))
