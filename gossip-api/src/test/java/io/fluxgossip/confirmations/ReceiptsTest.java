@@ -185,6 +185,28 @@ class ReceiptsTest {
     }
 
     @Test
+    void memberThatDepartsWhileANewNodeLooksForAnotherOneStillCounts() {
+        cluster.topics(SPEC);
+        cluster.advance(Duration.ofSeconds(5));
+        Topic<String, String> topic = cluster.add("late").topic(SPEC);
+        cluster.cutSilently(List.of("late"), List.of("n5"));
+        cluster.advance(Duration.ofSeconds(1));
+
+        CompletableFuture<?> held = topic.whenHeldBy(put(topic, "k"), Ack.all(), Duration.ofMinutes(2))
+                .toFuture();
+        cluster.node("n4").dispose();
+        cluster.advance(Duration.ofSeconds(30));
+        cluster.heal();
+        cluster.runUntil(held::isDone);
+
+        assertThatThrownBy(held::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        NotHeldException.class,
+                        failure -> assertThat(failure.held().missing()).containsEntry("n4", Receipt.GONE));
+    }
+
+    @Test
     void isolatedNodeAloneDoesNotSatisfyAckAll() {
         Topic<String, String> topic = cluster.topics(SPEC).get(0);
         cluster.runUntilConverged();
