@@ -548,6 +548,18 @@ final class World implements AutoCloseable {
     }
 
     private void observe() {
+        noteFaults();
+        for (Checker checker : checkers) {
+            long before = now();
+            checker.observe(); // Its write to a strict topic lets time pass until that has been checked.
+            if (now() > before) {
+                delays += isDelaying() ? now() - before : 0;
+                noteFaults();
+            }
+        }
+    }
+
+    private void noteFaults() {
         long now = now();
         List<Instance> members = members();
         boolean isDisturbed = isLossy || !cutSince.isEmpty() || members.stream().anyMatch(this::isPaused);
@@ -580,7 +592,6 @@ final class World implements AutoCloseable {
                 restlessAt = now;
             }
         }
-        checkers.forEach(Checker::observe);
     }
 
     /** Whether a member has joined, and all others that have joined list it. */
