@@ -81,7 +81,11 @@ final class StalenessChecker implements Checker {
 
     StalenessChecker(World world) {
         this.world = world;
-        limit = List.of(4_000, 10_000, 30_000).get(world.plan.choose("stale after", 3));
+        // "Across regions, allow at least 16 round trips if a check needs more members than eight or maxLinks."
+        boolean usesCollectors = world.plan.members() > 9 || world.plan.has(Feature.FEW_LINKS);
+        limit = Math.max(
+                List.of(4_000, 10_000, 30_000).get(world.plan.choose("stale after", 3)),
+                usesCollectors ? (int) world.roundTrips(16) : 0);
         quorum = world.plan.members() / 2 + 1;
     }
 
