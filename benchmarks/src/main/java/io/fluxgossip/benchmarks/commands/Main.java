@@ -195,7 +195,8 @@ public final class Main {
                             names = "--peer",
                             paramLabel = "<peer>",
                             description = "Library to measure, such as jgroups; can be repeated (default: flux,"
-                                    + " 'jgroups tuned', 'hazelcast tuned' and redis, if redis-server is installed).")
+                                    + " 'flux inline', 'jgroups tuned', 'hazelcast tuned' and redis, if redis-server"
+                                    + " is installed).")
                     @Nullable
                     List<String> peers,
             @Mixin Output out)
