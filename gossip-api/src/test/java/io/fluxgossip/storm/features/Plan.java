@@ -1,6 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.features.Step.Action;
@@ -72,6 +73,13 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
     /** Returns the largest latency of a message within a region, in milliseconds. */
     int localLatency() {
         return 1 + choose("latency", 50);
+    }
+
+    int maxLinks() {
+        if (has(Feature.LARGE_CLUSTER) && LARGE_MEMBERS == 0) {
+            return 8;
+        }
+        return has(Feature.FEW_LINKS) ? 1 + choose("links", 3) : NodeConfig.MAX_LINKS;
     }
 
     Regions regions() {

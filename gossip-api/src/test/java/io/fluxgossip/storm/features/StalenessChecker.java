@@ -81,12 +81,18 @@ final class StalenessChecker implements Checker {
 
     StalenessChecker(World world) {
         this.world = world;
-        // "Across regions, allow at least 16 round trips if a check needs more members than eight or maxLinks."
-        boolean usesCollectors = world.plan.members() > 9 || world.plan.has(Feature.FEW_LINKS);
-        limit = Math.max(
-                List.of(4_000, 10_000, 30_000).get(world.plan.choose("stale after", 3)),
-                usesCollectors ? (int) world.roundTrips(16) : 0);
+        int drawn = List.of(4_000, 10_000, 30_000).get(world.plan.choose("stale after", 3));
+        limit = Math.max(drawn, (int) world.roundTrips(roundTripsOfRelays(world.plan)));
         quorum = world.plan.members() / 2 + 1;
+    }
+
+    /**
+     * "Across regions, allow 16 round trips for every maxLinks² members that a check needs." A few members that are all
+     * connected need no such allowance.
+     */
+    private static long roundTripsOfRelays(Plan plan) {
+        int links = plan.maxLinks();
+        return plan.members() - 1 <= Math.min(8, links) ? 0 : 16L * (1 + (plan.members() - 2) / (links * links));
     }
 
     private boolean isFull(Instance instance) {

@@ -361,14 +361,9 @@ final class World implements AutoCloseable {
         if (plan.has(Feature.RIGHTS)) {
             spec = spec.rights(Rights.ALL.with(FeedChecker.NAME, (node, topic) -> FeedChecker.accessOf(node, plan)));
         }
-        if (plan.has(Feature.FEW_LINKS)) {
-            spec = spec.maxLinks(1 + plan.choose("links", 3));
-        }
+        spec = spec.maxLinks(plan.maxLinks());
         if (plan.has(Feature.THIN_LINES) && plan.choose("small messages", 3) == 0) {
             spec = spec.deltaBytes(16 << 10);
-        }
-        if (plan.has(Feature.LARGE_CLUSTER) && Plan.LARGE_MEMBERS == 0) {
-            spec = spec.maxLinks(8);
         }
         Detection detection = plan.has(Feature.PATIENT_DETECTION) ? Detection.patient() : Detection.probing();
         spec = spec.detection(
