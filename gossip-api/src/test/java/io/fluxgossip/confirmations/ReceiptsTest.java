@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** Tests {@code whenHeldBy} and {@code explain}: which members hold a write, and why the others do not. */
 class ReceiptsTest {
@@ -184,26 +185,51 @@ class ReceiptsTest {
         }
     }
 
-    @Test
-    void memberThatDepartsWhileANewNodeLooksForAnotherOneStillCounts() {
+    /** Starts a node whose dials to some members get no answer, so that it does not know them. */
+    private Topic<String, String> newNodeWithout(String... unknown) {
         cluster.topics(SPEC);
         cluster.advance(Duration.ofSeconds(5));
         Topic<String, String> topic = cluster.add("late").topic(SPEC);
-        cluster.cutSilently(List.of("late"), List.of("n5"));
+        cluster.cutSilently(List.of("late"), List.of(unknown));
         cluster.advance(Duration.ofSeconds(1));
+        return topic;
+    }
 
-        CompletableFuture<?> held = topic.whenHeldBy(put(topic, "k"), Ack.all(), Duration.ofMinutes(2))
+    /** Waits for a write, while n2 departs before it can confirm. The cuts end some seconds later. */
+    private Held heldAfterDeparture(Topic<String, String> topic, Ack wanted, Runnable departure) {
+        cluster.pause("n2", Duration.ofMillis(100));
+        CompletableFuture<Held> held = topic.whenHeldBy(put(topic, "k"), wanted, Duration.ofMinutes(2))
+                .onErrorResume(NotHeldException.class, failure -> Mono.just(failure.held()))
                 .toFuture();
-        cluster.node("n4").dispose();
+        departure.run();
         cluster.advance(Duration.ofSeconds(30));
         cluster.heal();
         cluster.runUntil(held::isDone);
+        return held.join();
+    }
 
-        assertThatThrownBy(held::join)
-                .cause()
-                .isInstanceOfSatisfying(
-                        NotHeldException.class,
-                        failure -> assertThat(failure.held().missing()).containsEntry("n4", Receipt.GONE));
+    @Test
+    void newNodeCountsAMemberThatDepartsWhileAnotherOneIsUnknown() {
+        Held held = heldAfterDeparture(newNodeWithout("n5"), Ack.all(), cluster.node("n2")::dispose);
+
+        assertThat(held.missing()).containsEntry("n2", Receipt.GONE);
+    }
+
+    @Test
+    void newNodeCountsARestartedMemberOnce() {
+        Held held = heldAfterDeparture(newNodeWithout("n5"), Ack.of(6), () -> {
+            cluster.crash("n2");
+            cluster.restart("n2").topic(SPEC);
+        });
+
+        assertThat(held.by()).containsExactlyInAnyOrder("late", "n1", "n2", "n3", "n4", "n5");
+    }
+
+    @Test
+    void newNodeAsksMembersThatItMeetsLaterIfAKnownOneDeparts() {
+        Held held = heldAfterDeparture(newNodeWithout("n4", "n5"), Ack.majority(), () -> cluster.crash("n2"));
+
+        assertThat(held.by()).hasSizeGreaterThanOrEqualTo(4);
     }
 
     @Test
