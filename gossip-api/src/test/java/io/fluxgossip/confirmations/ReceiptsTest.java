@@ -195,7 +195,7 @@ class ReceiptsTest {
         return topic;
     }
 
-    /** Waits for a write, while n2 departs before it can confirm. The cuts end some seconds later. */
+    /** Waits for a write, while n2 departs before it can confirm. The cuts end 30 s later. */
     private Held heldAfterDeparture(Topic<String, String> topic, Ack wanted, Runnable departure) {
         cluster.pause("n2", Duration.ofMillis(100));
         CompletableFuture<Held> held = topic.whenHeldBy(put(topic, "k"), wanted, Duration.ofMinutes(2))
