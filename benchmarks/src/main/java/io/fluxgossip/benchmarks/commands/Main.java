@@ -310,7 +310,7 @@ public final class Main {
             throws IOException {
         List<Library> libraries = peers == null
                 ? Library.allNamed("flux", "jgroups", "hazelcast", "pekko", "redis")
-                : libraries(peers, library -> true, out);
+                : libraries(peers, library -> library.events() != null, out);
         Consumer<String> progress = out.start();
         StringJoiner tables = new StringJoiner("\n");
         for (int size : sizes(nodes, out)) {
@@ -543,12 +543,10 @@ public final class Main {
         }
     }
 
-    /** Returns the named libraries. Each must have events and satisfy the condition. */
+    /** Returns the named libraries. Each must satisfy the condition. */
     private static List<Library> libraries(List<String> names, Predicate<Library> condition, Output out) {
-        List<String> valid = Library.ALL.stream()
-                .filter(condition.and(library -> library.events() != null))
-                .map(Library::name)
-                .toList();
+        List<String> valid =
+                Library.ALL.stream().filter(condition).map(Library::name).toList();
         names.forEach(name ->
                 out.require(valid.contains(name), "--peer: there is no library '" + name + "'; choose from " + valid));
         return names.stream().distinct().map(Library::named).toList();
@@ -556,8 +554,13 @@ public final class Main {
 
     /** Returns the libraries with these names, without Redis if its server is not installed. */
     private static List<Library> inProcesses(List<String> names, Output out) {
-        return libraries(names, library -> library.spansProcesses() || library.isRedis(), out).stream()
+        return libraries(names, Main::isMeasuredInProcesses, out).stream()
                 .filter(library -> !library.isRedis() || Library.redisVersion().isPresent())
                 .toList();
+    }
+
+    private static boolean isMeasuredInProcesses(Library library) {
+        boolean hasStateAndEvents = (library.spansProcesses() || library.isRedis()) && library.events() != null;
+        return hasStateAndEvents || library.equals(Library.INLINE);
     }
 }

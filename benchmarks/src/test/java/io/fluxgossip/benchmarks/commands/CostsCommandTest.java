@@ -64,6 +64,13 @@ class CostsCommandTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"flux", "flux inline", "jgroups tuned", "hazelcast tuned", "redis"})
+    void processesAcceptsEachOfItsDefaultLibraries(String library) {
+        assertThat(execute("processes", "--peer", library, "--peer", "nobody")).isEqualTo(2);
+        assertThat(err.toString()).contains("there is no library 'nobody'");
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '"',
