@@ -329,7 +329,7 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
     private void countFetched(List<Update> updates) {
         for (Update update : updates) {
             Entry entry = update.entry();
-            if (entry == null || entry.version().origin().equals(replica.writer())) {
+            if (entry == null || entry.origin().equals(replica.writer())) {
                 continue;
             }
             if (entry.writtenMillis() <= openedWallMillis) {

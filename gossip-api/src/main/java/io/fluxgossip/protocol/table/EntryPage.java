@@ -99,18 +99,18 @@ final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> 
         return resized;
     }
 
-    /**
-     * Returns one half of a split: a page with the entries whose hash has this bit, 0 or 1, after the common prefix.
-     */
-    EntryPage splitOff(int bit) {
-        EntryPage half = new EntryPage(depth + 1, epoch, new @Nullable Entry[slotCountFor(size / 2)]);
+    /** Returns two pages: those with the entries whose hash has the bit 0, and the bit 1, after the common prefix. */
+    EntryPage[] halves() {
+        EntryPage[] halves = {emptyHalf(), emptyHalf()};
         for (Entry entry : this) {
             int hash = hash(entry.key());
-            if (EntryTree.bitOf(hash, depth) == bit) {
-                half.put(entry, hash);
-            }
+            halves[EntryTree.bitOf(hash, depth)].put(entry, hash);
         }
-        return half;
+        return halves;
+    }
+
+    private EntryPage emptyHalf() {
+        return new EntryPage(depth + 1, epoch, new @Nullable Entry[slotCountFor(size / 2)]);
     }
 
     @Override
