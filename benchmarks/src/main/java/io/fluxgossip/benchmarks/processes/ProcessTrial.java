@@ -69,6 +69,7 @@ final class ProcessTrial implements AutoCloseable {
     private final Timestamps timestamps;
     private int next = Member.FIRST_UPDATE;
     private int lost;
+    private boolean isFirstTurn = true;
 
     /** The processes that the first node has started. Their CPU time counts too. */
     private List<ProcessHandle> servers = List.of();
@@ -201,9 +202,11 @@ final class ProcessTrial implements AutoCloseable {
                         yield Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
                     }
                 });
-        if (kind.hasLoadCurve() || kind == Kind.EIGHT_NODES) {
+        // There is one warm-up. Its figure in each turn would look like several measurements that agree.
+        if (isFirstTurn && (kind.hasLoadCurve() || kind == Kind.EIGHT_NODES)) {
             figures.put(Figure.COMPILING, warmUpCompilerMillis / 1e3);
         }
+        isFirstTurn = false;
         figures.put(Figure.LOST, (double) lost);
         return figures;
     }

@@ -39,16 +39,19 @@ final class NumberText {
         return Double.isNaN(number) ? MISSING : number(number);
     }
 
-    /** Formats the median, followed by the lowest and the highest value in brackets. */
+    /** Formats the median, followed by the lowest and the highest value in brackets if there are several values. */
     static String spread(Spread spread) {
         return spread(spread, NumberText::measured);
     }
 
     static String spread(Spread spread, DoubleFunction<String> format) {
-        return spread.isEmpty()
-                ? MISSING
-                : format.apply(spread.median()) + " (" + format.apply(spread.min()) + " to "
-                        + format.apply(spread.max()) + ")";
+        if (spread.isEmpty()) {
+            return MISSING;
+        }
+        String median = format.apply(spread.median());
+        return spread.values().size() == 1
+                ? median
+                : median + " (" + format.apply(spread.min()) + " to " + format.apply(spread.max()) + ")";
     }
 
     /** Formats a count exactly. */

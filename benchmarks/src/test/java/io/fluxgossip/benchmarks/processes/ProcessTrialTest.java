@@ -145,6 +145,17 @@ class ProcessTrialTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void timeOfTheCompilersIsAFigureOfTheFirstTurnOnly() throws IOException {
+        try (ProcessTrial trial = new ProcessTrial(Kind.STATE, 2, 100)) {
+            trial.start(Library.FLUX);
+
+            assertThat(trial.measure()).containsKey(Figure.COMPILING);
+            assertThat(trial.measure()).containsKey(Figure.MEDIAN).doesNotContainKey(Figure.COMPILING);
+        }
+    }
+
     /** The kinds with a class archive are left out, since the JVM archives only the classes of jars. */
     @ParameterizedTest
     @CsvSource({

@@ -63,12 +63,11 @@ class ReportTest {
         assertThat(Section.PROCESSES.text("report --quick", ProcessTables.of(turns(Figure.MEDIAN, 2))))
                 .contains("benchmarks.jar report --quick` on ", " cores, ", "JGroups 5", "| 3 processes");
         assertThat(EdgeTables.bursts(edge)).contains("| 1,000 x 64 B, distinct keys |", "| 1,000 x 1 KiB, 500 keys |");
-        assertThat(traffic).contains("| `flux`: defaults |", "| 1.00 (1.00 to 1.00) |");
+        assertThat(traffic).contains("| `flux`: defaults |", "| 1.00 |");
         assertThat(ScaleTables.idleTraffic(List.of(new ManyNodes.Row(8, 100, 0, 50))))
                 .contains("100 B/s among 8 nodes");
         assertThat(JmhTables.heap(jmh)).contains("B of heap");
-        assertThat(JournalTable.of(1_000, journal))
-                .endsWith("---:|\n| CPU time to read the file, s | 1.00 (1.00 to 1.00) |\n");
+        assertThat(JournalTable.of(1_000, journal)).endsWith("---:|\n| CPU time to read the file, s | 1.00 |\n");
         assertThat(EdgeTables.of(edge)).contains("| time until an update of 64 B");
         assertThat(JmhTables.of(jmh))
                 .contains("| `Codec.read 1` |", "| `Codec.write 100` |", "| `Codec.byHand 100` |")
@@ -140,9 +139,7 @@ class ReportTest {
 
         assertThat(ProcessTables.situations(new ProcessRuns.Result(3, both, Map.of(Kind.STATE, turns))))
                 .containsSubsequence(
-                        "| State: median, ms |",
-                        "\n\n| Without a comparison |",
-                        "| State: 99 %, ms | 2.00 (2.00 to 2.00) |\n")
+                        "| State: median, ms |", "\n\n| Without a comparison |", "| State: 99 %, ms | 2.00 |\n")
                 .doesNotContain(NumberText.MISSING);
     }
 
