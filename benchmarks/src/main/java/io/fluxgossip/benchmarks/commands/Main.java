@@ -80,7 +80,8 @@ import picocli.CommandLine.TypeConversionException;
         scope = ScopeType.INHERIT)
 public final class Main {
 
-    private static final List<String> IN_PROCESSES =
+    /** The libraries that {@code processes} and {@code report} measure by default. */
+    static final List<String> IN_PROCESSES =
             List.of("flux", "flux inline", "jgroups tuned", "hazelcast tuned", "redis");
 
     public static void main(String[] args) {

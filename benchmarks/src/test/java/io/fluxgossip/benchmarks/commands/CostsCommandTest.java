@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Commands write their tables into a page, and leave the rest of it as it is. */
 @Tag("slow")
@@ -63,11 +64,12 @@ class CostsCommandTest {
         assertThat(rowsOf(STRATEGIES)).isEqualTo(rowsOf(Scenario.all()));
     }
 
+    /** The command reports the first invalid library. An unknown second one ends it before it measures anything. */
     @ParameterizedTest
-    @CsvSource({"flux", "flux inline", "jgroups tuned", "hazelcast tuned", "redis"})
+    @FieldSource("io.fluxgossip.benchmarks.commands.Main#IN_PROCESSES")
     void processesAcceptsEachOfItsDefaultLibraries(String library) {
-        assertThat(execute("processes", "--peer", library, "--peer", "nobody")).isEqualTo(2);
-        assertThat(err.toString()).contains("there is no library 'nobody'");
+        assertThat(execute("processes", "--peer", library, "--peer", "unknown")).isEqualTo(2);
+        assertThat(err.toString()).contains("there is no library 'unknown'");
     }
 
     @ParameterizedTest
