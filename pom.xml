@@ -85,8 +85,9 @@
       forks Maven looks for the tests itself, so .mvn/jvm.config keeps BlockHound out of its JVM. -->
     <test.forks>1</test.forks>
     <forkCount>${test.forks}</forkCount>
-    <!-- In a run of a few minutes, the optimizing compiler and G1 take more time than they save. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn256m</test.jvm>
+    <!-- With their defaults, the optimizing compiler and G1 take more time than they save in a run of a few minutes. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <test.jvm>${test.compiler} -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn256m</test.jvm>
     <!-- gossip-rsocket, whose tests check for leaked buffers, tracks all of them. -->
     <test.leaks>simple</test.leaks>
     <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
@@ -651,6 +652,18 @@
         <test.timeout>24 h</test.timeout>
         <excludedGroups/>
         <forkCount>1</forkCount>
+      </properties>
+    </profile>
+
+    <!--
+      For JVMs that simulate for minutes. With little inlining, the optimizing compiler pays off after about two minutes of
+      CPU time. Escape analysis would hide allocations that tests count. A storm repeats a failure many times to reduce it,
+      and needs the stack trace of the last one.
+    -->
+    <profile>
+      <id>optimizing</id>
+      <properties>
+        <test.compiler>-XX:MaxInlineLevel=3 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:-DoEscapeAnalysis -XX:-OmitStackTraceInFastThrow</test.compiler>
       </properties>
     </profile>
 
