@@ -32,6 +32,7 @@ import java.util.TreeSet;
 @AnalyzeClasses(
         packages = "io.fluxgossip",
         importOptions = {ImportOption.DoNotIncludeTests.class})
+@ArchTag("virtual-time")
 class ClassDependenciesTest {
 
     private static final int MAX_CYCLE_SIZE = 2;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node replaces a connection that has gone silent, before it gives up the member. */
+@Tag("virtual-time")
 class SilentConnectionsTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A node warns of its volume after an absence of more than {@code tombstoneTtl}, and not because a topic is quiet. */
+@Tag("virtual-time")
 class OldVolumeTest {
 
     private static final Duration TTL = Duration.ofMinutes(10);

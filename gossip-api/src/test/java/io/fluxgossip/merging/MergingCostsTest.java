@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the number of pushes and cells that merging topics need. */
 @Tag("slow")
+@Tag("virtual-time")
 class MergingCostsTest {
 
     private static final Duration WINDOW = Duration.ofMillis(100);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A question to a member times out by the round trip to that member, and near members are asked first. */
+@Tag("virtual-time")
 class DistantConfirmationsTest {
 
     /** Returns the longest time between two converged states of n1, which writes 200 values a second. */

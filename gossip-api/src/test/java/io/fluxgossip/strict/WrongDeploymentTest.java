@@ -43,6 +43,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A new version that does not fit the running ones: reported by default, and held back if it is strict. */
+@Tag("virtual-time")
 class WrongDeploymentTest {
 
     private static final TopicSpec<String, String> TEXTS = TopicSpec.of("t", Codec.utf8(), Codec.utf8());

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The cost of receipts from all members, in messages and in time. */
 @Tag("slow")
+@Tag("virtual-time")
 class ReceiptCostTest {
 
     private static final int NODES = 16;

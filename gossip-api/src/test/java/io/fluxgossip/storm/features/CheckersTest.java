@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the storm finds a loss, reduces it to few steps, and repeats a run exactly. */
+@Tag("virtual-time")
 class CheckersTest {
 
     @ParameterizedTest
