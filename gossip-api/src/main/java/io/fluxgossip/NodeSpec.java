@@ -153,7 +153,7 @@ public final class NodeSpec {
     /**
      * Sets the number of nodes that have to be connected before they begin a cluster, including this one. {@link
      * #joinWithin} and {@link #joinUnansweredWithin} have no effect then. A node that finds an existing cluster joins
-     * it at once.
+     * it at once. Two or more nodes first await the lookup and the first dial of each seed, for 4 s at most.
      *
      * @param nodes 1 or more
      */

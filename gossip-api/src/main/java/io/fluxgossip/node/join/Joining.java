@@ -36,6 +36,9 @@ public final class Joining {
     /** Time to wait if all other seeds are searching for a cluster as well, in case one of them finds it. */
     private static final long ALL_SEEDS_JOINING_MILLIS = 1_000;
 
+    /** Longest time for which the expected members wait for a seed. It suffices for a dial at 600 ms. */
+    private static final long UNTRIED_SEEDS_MILLIS = 4_000;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Loop loop;
@@ -200,8 +203,11 @@ public final class Joining {
         if (evidence.refusal().isPresent()) {
             return NEVER; // A cluster exists, and does not admit this node.
         }
+        if (lacksExpectedMembers()) {
+            return NEVER;
+        }
         if (settings.joinRules().expectedMembers() > 0) {
-            return members.presentCount() + 1 >= settings.joinRules().expectedMembers() ? 0 : NEVER;
+            return awaitsUntriedSeeds() ? UNTRIED_SEEDS_MILLIS : 0;
         }
         if (!settings.hasSeeds() || search.isOwnOnlySeed()) {
             return 0;
@@ -218,6 +224,15 @@ public final class Joining {
         return evidence.hasAddressList() && areMostWithoutCluster
                 ? settings.joinRules().withinMillis()
                 : settings.joinRules().unansweredMillis();
+    }
+
+    private boolean lacksExpectedMembers() {
+        return members.presentCount() + 1 < settings.joinRules().expectedMembers();
+    }
+
+    /** New nodes meet each other sooner than they reach a distant cluster. */
+    private boolean awaitsUntriedSeeds() {
+        return settings.joinRules().expectedMembers() > 1 && settings.hasSeeds() && search.hasUntriedSeeds();
     }
 
     private void markJoined(boolean isFirst) {
@@ -249,11 +264,16 @@ public final class Joining {
         if (evidence.refusal().isPresent()) {
             return List.of(evidence.refusal().get());
         }
-        if (settings.joinRules().expectedMembers() > 0) {
+        if (lacksExpectedMembers()) {
             return List.of((members.presentCount() + 1) + " of "
                     + settings.joinRules().expectedMembers() + " expected members are there");
         }
-        List<String> reasons = new ArrayList<>(List.of("no other member has been found yet"));
+        List<String> reasons = new ArrayList<>();
+        reasons.add(
+                awaitsUntriedSeeds() && !settings.isObserver()
+                        ? "the expected members are there; waiting up to " + UNTRIED_SEEDS_MILLIS / 1_000
+                                + " s for the lookup and first dial of each seed"
+                        : "no other member has been found yet");
         reasons.addAll(search.failures());
         return List.copyOf(reasons);
     }

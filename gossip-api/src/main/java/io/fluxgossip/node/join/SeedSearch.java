@@ -340,6 +340,13 @@ public final class SeedSearch {
                 || (seed.failure instanceof ConnectionRefusedException refused && refused.reason() == Reason.SELF);
     }
 
+    /** Returns whether no lookup has succeeded yet, or a seed has neither answered nor failed. */
+    boolean hasUntriedSeeds() {
+        return !hasAddressList
+                || seeds.values().stream()
+                        .anyMatch(seed -> seed.failure == null && !isSelf(seed) && memberAt(seed.address) == null);
+    }
+
     boolean isOwnOnlySeed() {
         return !seeds.isEmpty() && seeds.values().stream().allMatch(this::isSelf);
     }
