@@ -298,7 +298,7 @@ public final class ParkedCalls {
         return Flux.interval(Duration.ofSeconds(1), loop.timers())
                 .onBackpressureDrop()
                 .concatMap(second -> loop.background().internalCall(isDiscovering))
-                .filter(awaitsDial -> !awaitsDial)
+                .filter(awaitsMembers -> !awaitsMembers)
                 .elementAt(MAX_WAIT_SECONDS - 1);
     }
 

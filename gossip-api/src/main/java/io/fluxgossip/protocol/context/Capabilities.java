@@ -18,6 +18,12 @@ public record Capabilities(long bits) {
     public static final long OFFERS = 1 << 6;
     public static final long RELAYS_IN_ZONE = 1 << 7;
 
+    /**
+     * A mark that is no capability, and is never stored. A node sets it in its own state within one message, if the
+     * size of the cluster in that message may be too small because the node is new.
+     */
+    public static final long STILL_COUNTING = 1 << 8;
+
     /** The capabilities of this version. */
     public static final Capabilities OWN = new Capabilities(RELAYS
             | COMPARES_KEYS

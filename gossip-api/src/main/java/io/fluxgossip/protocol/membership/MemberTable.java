@@ -95,6 +95,10 @@ final class MemberTable {
             return memberState.isPresent();
         }
 
+        boolean belongsToCluster() {
+            return isPresent() && !memberState.isJoining() && !memberState.isObserver();
+        }
+
         /**
          * Returns when the current state was stored. A pause of this node, or a sign of life of a suspected member,
          * moves this time forward.
@@ -237,8 +241,7 @@ final class MemberTable {
     int unknownCount(MemberState local) {
         int maxReported = 0;
         for (Row row : members.values()) {
-            boolean belongsToCluster = row.isPresent() && !row.memberState.isJoining() && !row.memberState.isObserver();
-            if (belongsToCluster) {
+            if (row.belongsToCluster()) {
                 maxReported = Math.max(maxReported, row.reportedClusterSize);
             }
         }

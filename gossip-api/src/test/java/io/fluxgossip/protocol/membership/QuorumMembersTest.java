@@ -51,6 +51,7 @@ class QuorumMembersTest {
     @Test
     void membersThatAPeerCountsAreUnknownUntilTheyConnect() {
         members.setFirst(false);
+        node.membership.onOwnStateDelivered(id("a"));
         node.input(() -> node.membership.merge(id("a"), new PiggybackedUpdates(1, 5, List.of())));
         assertThat(members.unknownCount()).isEqualTo(2);
         assertThat(members.hasKnownAll()).isFalse();

@@ -1,0 +1,152 @@
+package io.fluxgossip.regions;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Ack;
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.Put;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Nodes that start together do not take each other for the cluster. */
+class NewNodesTest {
+
+    private static final TopicSpec<String, String> PRICES = TopicSpec.of("prices", Codec.utf8(), Codec.utf8());
+    private static final List<String> NEW_NODES = List.of("a", "z");
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(9, TestSeeds.one());
+    private final List<String> earlier =
+            cluster.nodes().stream().map(node -> node.id().name()).toList();
+    private final List<Address> seeds = Stream.of("n1", "a", "z")
+            .map(name -> new Address(name, cluster.node("n1").address().port()))
+            .toList();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** Only the lookup of the second node is disturbed, so the first one connects to it meanwhile. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1000, false", "300, true"})
+    void expectedMembersInANewRegionAreReadyWithAllKeys(int lookupMillis, boolean failsOnce) {
+        cluster.latency(earlier, NEW_NODES, Distances.FARTHEST);
+        cluster.node("n1")
+                .topic(PRICES)
+                .putAll(Flux.range(0, 1_000).map(key -> Map.entry("k" + key, "v")))
+                .subscribe();
+        AtomicBoolean fails = new AtomicBoolean(failsOnce);
+        Mono<List<Address>> disturbed = Mono.delay(ofMillis(lookupMillis), cluster.scheduler())
+                .flatMap(due -> fails.getAndSet(false) ? Mono.empty() : Mono.just(seeds));
+        List<Integer> keysWhenReady = new ArrayList<>();
+
+        for (GossipNode node : List.of(start("a", Mono.just(seeds)), start("z", disturbed))) {
+            Topic<String, String> prices = node.topic(PRICES);
+            prices.ready()
+                    .doOnSuccess(ready -> keysWhenReady.add(prices.size()))
+                    .subscribe();
+        }
+        cluster.advance(ofSeconds(15));
+
+        assertThat(keysWhenReady).containsExactly(1_000, 1_000);
+    }
+
+    private GossipNode start(String name, Mono<List<Address>> lookup) {
+        return cluster.add(
+                name, node -> node.seeds(Seeds.lookedUp("seeds", lookup)).expectedMembers(2));
+    }
+
+    @Test
+    void expectedMembersAwaitASilentSeedForFourSecondsAndSaySo() {
+        Access.parts(cluster, ClusterHooks.class).losePower("n1");
+        GossipNode node = start("a", Mono.just(seeds));
+        start("z", Mono.just(seeds));
+
+        cluster.advance(ofMillis(3_900));
+        assertThat(node.currentHealth().reasons())
+                .contains(
+                        "the expected members are there; waiting up to 4 s for the lookup and first dial of each seed");
+
+        cluster.advance(ofMillis(200));
+        assertThat(node.currentHealth().state()).isEqualTo(Health.State.UP);
+    }
+
+    @Test
+    void firstMajorityOfANewNodeIsOneOfTheWholeCluster() {
+        cluster.latency(List.of("n1", "a"), earlier.subList(1, 9), ofMillis(40)).topics(PRICES);
+        Topic<String, String> prices = cluster.add("a").topic(PRICES);
+
+        Distances.timeOf(cluster, prices.put("tea", "2.50", Put.heldBy(Ack.majority(), ofSeconds(20))));
+
+        assertThat(cluster.topics(PRICES))
+                .filteredOn(copy -> copy.containsKey("tea"))
+                .hasSizeGreaterThan(5);
+    }
+
+    @Test
+    void firstMajorityOfANewNodeDoesNotWaitForAMemberWithoutPower() {
+        cluster.topics(PRICES);
+        Access.parts(cluster, ClusterHooks.class).losePower("n1");
+        Mono<Version> held =
+                cluster.add("a").topic(PRICES).put("tea", "2.50", Put.heldBy(Ack.majority(), ofSeconds(20)));
+
+        assertThat(Distances.timeOf(cluster, held)).isLessThan(ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, -3_600, 3_600})
+    void firstConvergedStateHasTheValuesOfAMemberThatIsNoSeed(int secondsAhead) {
+        cluster.latency(earlier, NEW_NODES, ofMillis(40));
+        cluster.node("n5").topic(PRICES).put("tea", "2.50").block();
+        cluster.setClock("n1", ofSeconds(secondsAhead));
+        List<Map<String, String>> states = new ArrayList<>();
+
+        for (String name : NEW_NODES) {
+            start(name, Mono.just(seeds))
+                    .topic(PRICES)
+                    .converged(Ack.holders())
+                    .next()
+                    .subscribe(state -> states.add(state.entries()));
+            cluster.advance(ofMillis(50));
+        }
+        cluster.advance(ofSeconds(5));
+
+        assertThat(states).containsExactly(Map.of("tea", "2.50"), Map.of("tea", "2.50"));
+    }
+
+    @Test
+    void nodesWhoseOnlyMemberFailsBeforeItReportsCountEachOtherInTheEnd() {
+        cluster.latency(earlier, NEW_NODES, ofMillis(100));
+        GossipNode node = start("a", Mono.just(seeds));
+        start("z", Mono.just(seeds)).topic(PRICES);
+        cluster.runUntil(() -> node.currentHealth().state() == Health.State.UP);
+        earlier.forEach(cluster::crash);
+
+        assertThat(Distances.timeOf(
+                        cluster, node.topic(PRICES).converged(Ack.holders()).next()))
+                .isLessThan(ofSeconds(20));
+    }
+}
