@@ -50,7 +50,7 @@ final class LocalMember {
     /** Ends the phase {@code JOINING}, when this node has found a cluster or begun one. */
     void markJoined() {
         if (memberState != null && memberState.isJoining()) {
-            change(memberState.in(Phase.JOINED));
+            change(memberState.in(leaving ? Phase.LEAVING : Phase.JOINED));
         }
     }
 

@@ -1,0 +1,123 @@
+package io.fluxgossip.regions;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Put;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.model.MemberStatus;
+import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A handover does not take the last copy of a write away while a holder is unmet or suspected. */
+class LastCopyTest {
+
+    private static final TopicSpec<String, String> ORDERS = TopicSpec.of("orders", Codec.utf8(), Codec.utf8());
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(4, TestSeeds.one());
+    private final Topic<String, String> held = cluster.node("n3").topic(ORDERS);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private GossipNode startJob(String name) {
+        cluster.advance(ofSeconds(15));
+        return cluster.add(name, Distances.through(cluster.node("n1")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"job, 0", "worker, 0", "worker, 5"})
+    void writeOfAJobReachesAHolderThatIsNotItsSeed(String name, int pauseSeconds) {
+        GossipNode job = startJob(name);
+        cluster.pause("n3", ofSeconds(pauseSeconds));
+
+        Distances.timeOf(cluster, job.topic(ORDERS).put("17", "paid").then(job.leave(ofSeconds(30))));
+
+        assertThat(held.get("17")).isEqualTo("paid");
+    }
+
+    @Test
+    void deleteOfAJobReachesAHolderThatIsNotItsSeed() {
+        held.put("17", "open").block();
+        GossipNode job = startJob("worker");
+
+        Distances.timeOf(cluster, job.topic(ORDERS).remove("17").then(job.leave(ofSeconds(30))));
+
+        assertThat(held.snapshot()).isEmpty();
+    }
+
+    @Test
+    void handoverThatCannotMeetTheHolderInTimeSaysSo() {
+        GossipNode job = startJob("worker");
+        cluster.cutSilently("worker", "n3");
+
+        CompletableFuture<Void> left = job.topic(ORDERS)
+                .put("17", "paid")
+                .then(job.leave(ofSeconds(2)))
+                .toFuture();
+        cluster.runUntil(left::isDone);
+
+        assertThatThrownBy(left::join)
+                .hasCauseInstanceOf(NotHandedOverException.class)
+                .hasMessageContaining("not all members have been reached");
+    }
+
+    @Test
+    void eventsAndOwnedValuesDoNotFailAHandoverWhileAMemberIsUnmet() {
+        GossipNode job = startJob("worker");
+        cluster.cutSilently("worker", "n3");
+        job.topic(ORDERS).put("worker", "up", Put.owned()).block();
+        job.topic(TopicSpec.events("progress", Codec.utf8())).publish("done").block();
+
+        assertThat(Distances.timeOf(cluster, job.leave(ofSeconds(2)))).isLessThan(ofSeconds(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void suspectedHolderGetsTheWritesOfACutWhicheverNodeHasMadeThem(String writer) {
+        cluster.latency(List.of("n1", "n2", "n4"), List.of("n3"), ofMillis(150));
+        cluster.node("n1").topic(ORDERS);
+        cluster.advance(ofSeconds(15));
+        cluster.partition("n3");
+        cluster.node(writer).topic(ORDERS).put("17", "paid").block();
+        runUntilHolderIsSuspected();
+        cluster.crash("n2");
+        cluster.heal();
+
+        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)));
+
+        assertThat(held.get("17")).isEqualTo("paid");
+    }
+
+    @Test
+    void suspectedHolderIsNotAwaitedForItsOwnWrites() {
+        cluster.node("n1").topic(ORDERS);
+        held.put("17", "paid").block();
+        cluster.advance(ofSeconds(15));
+        cluster.crash("n3");
+        runUntilHolderIsSuspected();
+
+        assertThat(Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30))))
+                .isLessThan(ofSeconds(1));
+    }
+
+    private void runUntilHolderIsSuspected() {
+        cluster.runUntil(() -> cluster.node("n1").currentMembers().stream()
+                .anyMatch(member -> member.name().equals("n3") && member.state() == MemberStatus.SUSPECTED));
+    }
+}
