@@ -41,6 +41,9 @@ public final class LocalWriteWait implements Wait.Machine {
     private long askHoldersMillis;
     private boolean isHeld;
 
+    /** Whether the write was requested from its writer as a member. A new node may meet that member only later. */
+    private boolean hasAskedWriter;
+
     LocalWriteWait(
             Wait wait,
             TopicWaits topic,
@@ -57,9 +60,6 @@ public final class LocalWriteWait implements Wait.Machine {
         this.version = version;
         startMillis = wait.now();
         fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.windowMillis(true);
-        if (!TopicWaits.isReached(topic.open, version)) {
-            transfer.fetchFromOrigin(topic.open, version);
-        }
     }
 
     /** Whether this node has made the write, has stored exactly that write, or has received it as an event. */
@@ -87,6 +87,10 @@ public final class LocalWriteWait implements Wait.Machine {
 
     private boolean isSuccessorHeld() {
         if (!TopicWaits.isReached(topic.open, version)) {
+            if (!hasAskedWriter) {
+                hasAskedWriter = quorumMembers.present().contains(version.origin());
+                transfer.fetchFromOrigin(topic.open, version);
+            }
             if (wait.isDueElseWakeAt(fetchMillis)) {
                 transfer.fetchFromAnyPeer(topic.open, version);
                 fetchMillis = wait.now() + Math.min(wait.now() - startMillis, MAX_PAUSE_MILLIS);
