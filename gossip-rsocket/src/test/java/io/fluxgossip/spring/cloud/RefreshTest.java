@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationEvent;
@@ -73,7 +74,7 @@ class RefreshTest {
     @ParameterizedTest
     @ValueSource(classes = {ApplicationPreparedEvent.class, ApplicationStartedEvent.class})
     @Tag("slow")
-    void instanceThatIsStartingReloadsOnceWhenItAcceptsTraffic(Class<?> moment) throws IOException {
+    void instanceThatIsStartingReloadsOnceWhenItIsReady(Class<?> moment) throws IOException {
         Files.writeString(settings(), "discount=0");
         try (ConfigurableApplicationContext running = start("", event -> {})) {
             String seed = running.getBean(GossipNode.class).address().toString();
@@ -99,6 +100,25 @@ class RefreshTest {
                 changeAndRefresh(running, "30");
                 awaitDiscount(later, "30");
                 assertThat(refreshes).as("the old request causes none").hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void instanceIsRefreshedWhileAListenerOfItsStartHasNotReturned() throws IOException {
+        Files.writeString(settings(), "discount=0");
+        try (ConfigurableApplicationContext running = start("", event -> {})) {
+            ApplicationListener<ApplicationEvent> worker = event -> {
+                if (event instanceof ApplicationReadyEvent ready) {
+                    changeAndRefresh(running, "10");
+                    awaitDiscount(ready.getApplicationContext(), "10");
+                }
+            };
+
+            try (ConfigurableApplicationContext busy =
+                    start(running.getBean(GossipNode.class).address().toString(), worker)) {
+                assertThat(busy.getEnvironment().getProperty("discount")).isEqualTo("10");
             }
         }
     }
