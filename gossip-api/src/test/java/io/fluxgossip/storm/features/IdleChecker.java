@@ -46,6 +46,13 @@ final class IdleChecker {
             world.advance(10_000);
         }
         leftovers().forEach((kind, message) -> world.check(false, kind, () -> message));
+        // A node that is short of heap purges the entry of a crashed owner, which the others offer until they forget
+        // it.
+        if (!excess.isEmpty()
+                && Stream.of(Feature.BUDGETS, Feature.OWNERS, Feature.SHORT_RETENTION)
+                        .allMatch(world.plan::has)) {
+            world.advance(Math.max(0, world.crashedAt + world.plan.forgetAfter() - world.now()));
+        }
         // A clean-up write may still be spreading.
         for (long retries = world.plan.stretched(3); retries > 0 && !excess.isEmpty(); retries--) {
             excess = excessTraffic();

@@ -98,6 +98,11 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
         return slowMode().map(mode -> millis * mode.interval().toSeconds() / 2).orElse(millis);
     }
 
+    /** Returns the {@code forgetAfter} of a plan with short retention, in milliseconds. */
+    long forgetAfter() {
+        return 120_000 + 60_000L * choose("forget", 4);
+    }
+
     /** Returns the {@code tombstoneTtl} of the members, in milliseconds. */
     int retention() {
         return has(Feature.SHORT_RETENTION) ? 15_000 + 5_000 * choose("retention", 6) : 86_400_000;

@@ -368,7 +368,7 @@ final class World implements AutoCloseable {
         Detection detection = plan.has(Feature.PATIENT_DETECTION) ? Detection.patient() : Detection.probing();
         spec = spec.detection(
                 plan.has(Feature.SHORT_RETENTION)
-                        ? detection.withForgetAfter(ofSeconds(120 + 60L * plan.choose("forget", 4)))
+                        ? detection.withForgetAfter(ofMillis(plan.forgetAfter()))
                         : detection);
         if (plan.has(Feature.BUDGETS)) {
             spec = spec.heapBudget(8_000
