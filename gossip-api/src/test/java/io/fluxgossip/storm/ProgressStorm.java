@@ -378,7 +378,8 @@ public final class ProgressStorm implements LongConsumer {
             boolean isReconnecting = isReconnecting();
             expectEnd(Mono.whenDelayError(leavers.stream().map(how).toList()), LEAVE.plus(ofSuspicion()));
             leavers.forEach(leaver -> owed.putAll(writes.completedOn(leaver)));
-            // The handover covers "every other member that is connected", and a lost dial takes 10 s to time out.
+            // "A suspected or reconnecting holder may get the entries from another holder", and a lost dial takes 10 s
+            // to time out.
             if (hasLostMessages() || isReconnecting) {
                 assertThat(allBut(leavers))
                         .as("%s", this)
