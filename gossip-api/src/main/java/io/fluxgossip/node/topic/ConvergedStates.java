@@ -219,7 +219,10 @@ final class ConvergedStates {
             }
             FirstState first = new FirstState();
             return Flux.using(
-                    () -> firstState().subscribe(state -> onFirstState(first, state), this::fail),
+                    () -> firstState()
+                            .doOnNext(state -> onFirstState(first, state))
+                            .onErrorResume(this::fail)
+                            .subscribe(),
                     firstStateRequest -> subscribers.flux(
                             subscriber -> first.awaitedBy(new StateSubscription(subscriber, first.state, onContinued))),
                     Disposable::dispose);
@@ -240,7 +243,8 @@ final class ConvergedStates {
                     .flux()
                     .filter(newest -> newest.number() > firstNumber)
                     .concatMap(this::confirmAndPublish, 0)
-                    .subscribe(null, this::fail));
+                    .onErrorResume(this::fail)
+                    .subscribe());
         }
 
         /**
@@ -294,12 +298,16 @@ final class ConvergedStates {
             return published;
         }
 
-        /** Passes an error to the subscribers, unless the node is closed: {@link #failWaiting} handles that. */
-        private void fail(Throwable cause) {
+        /**
+         * Passes an error to the subscribers, unless the node is closed: {@link #failWaiting} handles that. The error
+         * ends here, since Reactor would log it as dropped if the last subscriber has just been cancelled.
+         */
+        private <T> Mono<T> fail(Throwable cause) {
             if (!(cause instanceof NodeClosedException) && !loop.isClosed()) {
                 failure = cause;
                 subscribers.notifyChanged();
             }
+            return Mono.empty();
         }
 
         /** Emits nothing until the subscriber's own first state is confirmed, and then always the newest state. */
