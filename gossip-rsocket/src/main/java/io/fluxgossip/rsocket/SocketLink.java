@@ -186,7 +186,7 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
                 .initiate(requester)
                 .onErrorResume(this::failWithCause)
                 .doOnError(
-                        ConnectionRefusedException.class,
+                        failure -> failure instanceof ConnectionRefusedException refused && isFault(refused.reason()),
                         refused -> host.traffic().refused("connection to " + this + ": " + refused.getMessage()))
                 .map(peerHello -> {
                     onEstablished(peerHello);
@@ -211,13 +211,18 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     @Override
     public Mono<Payload> answerHandshakeStep(Frame.Step step) {
         Frame answer = helloHandshake.answerTo(step);
-        if (answer instanceof Frame.Refusal refusal) {
+        if (answer instanceof Frame.Refusal refusal && isFault(refusal.kind())) {
             refusals.refuse(refusal.reason());
         }
         Mono<Payload> response = respond(answer);
         return step instanceof Frame.Greeting greeting && answer instanceof Frame.Welcome
                 ? response.doAfterTerminate(() -> onEstablished(greeting.hello()))
                 : response;
+    }
+
+    /** A healthy node reaches itself through a seed that is a host name, a load balancer or a translated address. */
+    private static boolean isFault(ConnectionRefusedException.Reason reason) {
+        return reason != ConnectionRefusedException.Reason.SELF;
     }
 
     private void onEstablished(Hello hello) {

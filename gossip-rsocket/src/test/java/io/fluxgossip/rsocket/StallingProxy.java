@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpClient;
@@ -26,11 +27,16 @@ final class StallingProxy implements AutoCloseable {
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
 
     StallingProxy(Address target) {
+        this(() -> target);
+    }
+
+    /** Creates a load balancer, which asks for the target of each connection. */
+    StallingProxy(Supplier<Address> targets) {
         server = TcpServer.create()
                 .host("127.0.0.1")
                 .port(0)
                 .childOption(ChannelOption.SO_RCVBUF, BUFFER_BYTES)
-                .doOnConnection(inbound -> pair(inbound, target))
+                .doOnConnection(inbound -> pair(inbound, targets.get()))
                 .bindNow(LIMIT);
     }
 
@@ -61,6 +67,11 @@ final class StallingProxy implements AutoCloseable {
             @Override
             public void channelRead(ChannelHandlerContext context, Object message) {
                 to.channel().writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+                from.dispose();
             }
         });
         from.onDispose(to);
