@@ -63,6 +63,21 @@ class ReusedAddressTest {
     }
 
     @Test
+    void forgottenAddressOfAStrangerIsDialledRarelyButNotGivenUp() {
+        membersAfterReuse(300, "staging-2", Seeds.fixed(staging.address()));
+        long before = cluster.counts("n1").failedDials();
+
+        cluster.advance(Duration.ofHours(1));
+        assertThat(cluster.counts("n1").failedDials() - before).isEqualTo(2);
+
+        cluster.crash("staging-1");
+        cluster.crash("n2");
+        cluster.restart("n2", node -> node.seeds(Seeds.none()));
+        cluster.advance(Duration.ofMinutes(15));
+        assertThat(production.currentMembers()).extracting(Member::name).containsExactly("n2");
+    }
+
+    @Test
     void loneNodeWithoutSeedsIsFound() {
         assertThat(membersAfterReuse(30, "new", Seeds.none())).containsExactly("new");
     }

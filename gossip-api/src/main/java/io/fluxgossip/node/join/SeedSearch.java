@@ -9,6 +9,7 @@ import io.fluxgossip.model.ConnectionRefusedException.Reason;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.connection.Dialer;
+import io.fluxgossip.node.connection.RefusedAddresses;
 import io.fluxgossip.node.loop.Backoff;
 import io.fluxgossip.node.loop.DroppedErrors;
 import io.fluxgossip.node.loop.Loop;
@@ -58,6 +59,9 @@ public final class SeedSearch {
     private final Loop loop;
     private final Members members;
     private final RandomGenerator random;
+
+    /** Each attempt counts as a refusal in both clusters, so the pauses grow from 10 minutes to a day. */
+    private final RefusedAddresses refusingForgotten = new RefusedAddresses(new Backoff(600_000, 86_400_000));
 
     /** Null until the search has started. */
     private volatile @Nullable Dialer dialer;
@@ -218,8 +222,10 @@ public final class SeedSearch {
 
     /** Dials one of the forgotten members, if there is any, and schedules itself again with the longest pause. */
     private void dialForgottenMember() {
-        List<Address> forgotten =
-                members.forgottenAddresses().stream().map(Address::parse).toList();
+        List<Address> forgotten = members.forgottenAddresses().stream()
+                .filter(address -> refusingForgotten.mayDial(address, loop.now()))
+                .map(Address::parse)
+                .toList();
         if (!forgotten.isEmpty() && isOwnTurn(forgotten.size())) {
             dialOneOf(forgotten);
         }
@@ -263,8 +269,16 @@ public final class SeedSearch {
             dialer().connect(address)
                     .contextWrite(DroppedErrors.logAtDebugLevel())
                     .subscribe(
-                            connection -> {},
-                            failure -> dialer().logFailure(address, failure, loop.now(), /* isNeeded= */ false));
+                            connection ->
+                                    loop.background().submit(() -> refusingForgotten.recordSuccess(address.toString())),
+                            failure -> loop.background().submit(() -> onOtherDialFailed(address, failure)));
+        }
+    }
+
+    private void onOtherDialFailed(Address address, Throwable failure) {
+        dialer().logFailure(address, failure, loop.now(), /* isNeeded= */ false);
+        if (Dialer.isLasting(failure)) {
+            refusingForgotten.recordRefusal(address.toString(), loop.now());
         }
     }
 
