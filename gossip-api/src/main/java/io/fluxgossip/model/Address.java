@@ -24,7 +24,11 @@ public record Address(String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("'" + text + "' is ambiguous; write IPv6 as [::1]:7400");
+            boolean isList = text.strip().chars().anyMatch(c -> c == ',' || c == ';' || Character.isWhitespace(c));
+            String cause = isList
+                    ? "has several addresses in one text; give each one separately"
+                    : "is ambiguous; write IPv6 as [::1]:7400";
+            throw new IllegalArgumentException("'" + text + "' " + cause);
         }
         try {
             return new Address(host, Integer.parseInt(text.substring(colon + 1)));

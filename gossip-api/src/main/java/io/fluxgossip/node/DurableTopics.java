@@ -232,9 +232,9 @@ final class DurableTopics {
                 outdatedTopics.poll(loop.clockMillis(), () -> core.queryOwnAbsence(loop.now()));
         if (hasFoundCluster && !outdated.isEmpty()) {
             LOG.warn(
-                    "{} has joined a running cluster with topics that it stored longer than tombstoneTtl ago: {}."
-                            + " Values that were deleted since may return on all members. Remove such a volume before"
-                            + " the node starts, unless it is the last copy",
+                    "{} has joined a cluster with topics that it stored longer than tombstoneTtl ago: {}. If all nodes"
+                            + " were stopped for that time, the volumes are intact: keep them. If other members kept"
+                            + " running, values that they deleted meanwhile may return: check these topics",
                     loop.id().name(),
                     outdated);
         }
