@@ -1,76 +1,67 @@
 package io.fluxgossip.rsocket.manual;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.Ack;
-import io.fluxgossip.Codec;
-import io.fluxgossip.GossipNode;
-import io.fluxgossip.Seeds;
-import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
-import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.Scope;
-import io.fluxgossip.rsocket.RSocketGossip;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.fluxgossip.fixtures.ChildJvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of the README. {@link DocsTest} checks that the README shows this code. */
+/** Pastes the example of the README into a {@code main} method, and runs it in a JVM of its own. */
 class ReadmeTest {
 
-    private final PrintStream console = System.out;
-    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final Path folder;
+    private final String readme = Files.readString(Path.of("../README.md"));
 
-    @BeforeEach
-    void capture() {
-        System.setOut(new PrintStream(printed, true, UTF_8));
+    ReadmeTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
     }
 
-    @AfterEach
-    void restore() {
-        System.setOut(console);
-    }
-
-    private void awaitLine(String line) {
-        Await.until(line, () -> printed.toString(UTF_8).lines().anyMatch(line::equals));
+    private List<String> blocks(String language) {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(readme)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
     @Test
-    void theExampleShowsTheThreeUsesOnAnotherInstanceAndKeepsTheValuesOfTheCluster() {
-        // README begins
-        RSocketGossip shop = RSocketGossip.cluster("shop"); // Two instances, here in one process.
-        GossipNode a = shop.name("a").startNow(ofSeconds(10));
-        GossipNode b = shop.name("b").seeds(Seeds.fixed(a.address())).startNow(ofSeconds(10));
-        TopicSpec<String, String> spec = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
-        a.topic(spec).put("search", "on").subscribe(); // One instance writes,
-        Topic<String, String> flags = b.topic(spec); // and the other one reads.
+    void examplePrintsTheShownLinesAndEnds() throws IOException {
+        assertThat(run())
+                .containsSubsequence(blocks("text").get(0).lines().toList())
+                .noneMatch(line -> line.contains("ERROR"));
+    }
 
-        // Compose streams: filter, group, join and rank.
-        flags.view().filter((flag, value) -> value.equals("on")).states().subscribe(System.out::println);
-        // Switch the mode per topic: push each update, or compare at an interval.
-        flags.switchTo(Mode.async(ofSeconds(1)), Scope.CLUSTER).subscribe();
-        // Subscribe to the state that all members hold.
-        flags.converged(Ack.holders()).subscribe(state -> System.out.println("everywhere: " + state.entries()));
-        // README ends
+    @RepeatedTest(20)
+    @Tag("long")
+    void examplePrintsThemInEachRun() throws IOException {
+        examplePrintsTheShownLinesAndEnds();
+    }
 
-        try (a;
-                b) {
-            awaitLine("{search=on}");
-            awaitLine("everywhere: {search=on}");
-            Await.until("both are in async mode", () -> !a.topic(spec).mode().pushes());
-
-            a.topic(spec).put("dark-mode", "off").block(ofSeconds(60));
-            Await.until(
-                    "a flag that is off is everywhere",
-                    () -> printed.toString(UTF_8).contains("dark-mode=off"));
-            assertThat(printed.toString(UTF_8).lines())
-                    .filteredOn(line -> line.contains("dark-mode"))
-                    .allMatch(line -> line.startsWith("everywhere: ") && line.contains("search=on"));
+    private List<String> run() throws IOException {
+        List<String> code = blocks("java");
+        Path source = Files.writeString(
+                folder.resolve("Example.java"),
+                code.get(1) + "class Example { public static void main(String[] args) {\n" + code.get(0) + "}}");
+        Path output = folder.resolve("output.txt");
+        Process process = ChildJvm.of(
+                        System.getProperty("java.class.path"), source.toString(), List.of("-XX:TieredStopAtLevel=1"))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            Await.until("the example has ended", () -> !process.isAlive());
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+            return Files.readAllLines(output);
+        } finally {
+            process.destroyForcibly();
         }
     }
 }
