@@ -34,7 +34,7 @@ spec:
           env:
             # The buildpack's 10 MB are little for Netty.
             - name: JAVA_TOOL_OPTIONS
-              value: -XX:MaxDirectMemorySize=64M
+              value: -XX:MaxDirectMemorySize=64M --enable-native-access=ALL-UNNAMED
             - name: FLUXGOSSIP_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: FLUXGOSSIP_BIND

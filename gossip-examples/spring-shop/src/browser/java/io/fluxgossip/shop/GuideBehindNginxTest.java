@@ -10,6 +10,9 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import io.fluxgossip.fixtures.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +39,15 @@ class GuideBehindNginxTest {
     private static final int VISITORS = 7;
 
     private static final int CHATTERS = 4;
+
+    private static final String CROSS_ORIGIN =
+            "@org.springframework.web.bind.annotation.CrossOrigin(\"https://partner.example\")";
+
+    private static final String PUT_ARTICLE = """
+        const put = id => fetch('/articles/' + id, {
+            method: 'PUT', headers: {'Content-Type': 'application/json'}, body: '{"title": "Tea"}'
+        }).then(answer => answer.status);
+        """;
 
     private final Map<String, Page> visitors = new TreeMap<>();
     private final List<Page> chatters = new ArrayList<>();
@@ -64,6 +76,49 @@ class GuideBehindNginxTest {
             shop.kill(0);
             shop.start(0);
             expectEachTabToFollow("killed", shop, RECOVERY);
+        }
+    }
+
+    @Test
+    void requestsSucceedFromTheOwnOriginAndPassAnInstanceThatIsHeldBackOrSilent(@TempDir Path folder) throws Exception {
+        assumeTrue(Files.isExecutable(BROWSER), "there is no " + BROWSER);
+        assumeTrue(Files.isExecutable(NGINX), "there is no " + NGINX);
+        try (GuideDeployment shop = new GuideDeployment(folder);
+                Playwright playwright = Playwright.create(
+                        new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            shop.compile(GuideDeployment.blocksOf("shop", "java").stream()
+                    .map(source -> source.replace("@RestController", "@RestController " + CROSS_ORIGIN))
+                    .toList());
+            shop.start(0);
+            shop.startNginx(NGINX);
+            Page tab = open(launch(playwright), shop, PUT_ARTICLE);
+            for (int id = 0; id < 10; id++) {
+                assertThat(tab.evaluate("id => put(id)", id)).isEqualTo(200);
+            }
+
+            shop.compile(List.of("// Article.java\npackage shop; record Article(int title) {}"));
+            shop.start(1, "/actuator/health/liveness");
+            expectAllArticles(tab);
+
+            shop.kill(1);
+            // Linux does not answer further attempts to connect once the backlog of a port is full.
+            InetAddress host = InetAddress.getLoopbackAddress();
+            try (ServerSocket silent = new ServerSocket(shop.webPort(1), 1, host);
+                    Socket first = new Socket(host, silent.getLocalPort());
+                    Socket second = new Socket(host, silent.getLocalPort())) {
+                assertThat(List.of(first, second)).allMatch(Socket::isConnected);
+                expectAllArticles(tab);
+                assertThat(shop.logs()).contains("timed out) while connecting");
+            }
+        }
+    }
+
+    /** Sends enough requests for nginx to try each instance. */
+    private static void expectAllArticles(Page tab) {
+        String count = "fetch('/articles', {signal: AbortSignal.timeout(20000)})"
+                + ".then(answer => answer.json()).then(all => Object.keys(all).length)";
+        for (int request = 0; request < 4; request++) {
+            assertThat(tab.evaluate(count)).isEqualTo(10);
         }
     }
 

@@ -51,7 +51,12 @@ final class GuideDeployment implements AutoCloseable {
         Files.writeString(
                 folder.resolve("application.yaml"),
                 withOwnPorts(blocksOf("shop", "yaml").get(0)));
-        compile();
+        Files.write(folder.resolve("application.properties"), blocksOf("production", "properties"));
+        List<String> sources = new ArrayList<>();
+        for (String page : List.of("shop", "presence", "chat", "production")) {
+            sources.addAll(blocksOf(page, "java"));
+        }
+        compile(sources);
     }
 
     static List<String> blocksOf(String page, String language) throws IOException {
@@ -68,18 +73,21 @@ final class GuideDeployment implements AutoCloseable {
                 .replaceAll(port -> ports.getOrDefault(port.group(), ""));
     }
 
-    private void compile() throws IOException {
+    /** Adds or replaces classes, for the instances that start later. The first line of a source names its file. */
+    void compile(List<String> sources) throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of("-parameters", "-proc:none", "-cp", LIBRARIES, "-d", folder.toString()));
-        for (String page : List.of("shop", "presence", "chat")) {
-            for (String source : blocksOf(page, "java")) {
-                Path file = folder.resolve(source.substring("// ".length(), source.indexOf('\n')));
-                Files.createDirectories(file.getParent());
-                arguments.add(Files.writeString(file, source).toString());
-            }
+        for (String source : sources) {
+            Path file = folder.resolve(source.substring("// ".length(), source.indexOf('\n')));
+            Files.createDirectories(file.getParent());
+            arguments.add(Files.writeString(file, source).toString());
         }
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
+    }
+
+    int webPort(int instance) {
+        return Integer.parseInt(withOwnPorts("808" + instance));
     }
 
     /** Returns the host and the port of nginx. */
@@ -89,6 +97,11 @@ final class GuideDeployment implements AutoCloseable {
 
     /** Starts instance 0 or 1, and waits until it is ready. */
     void start(int instance) throws IOException {
+        start(instance, "/actuator/health/readiness");
+    }
+
+    /** Starts instance 0 or 1, and waits until a path answers with status 200. */
+    void start(int instance, String path) throws IOException {
         run(
                 "shop-" + instance,
                 ChildJvm.of(
@@ -98,7 +111,7 @@ final class GuideDeployment implements AutoCloseable {
                         "--server.address=127.0.0.1",
                         withOwnPorts("--server.port=808" + instance),
                         withOwnPorts("--fluxgossip.bind=127.0.0.1:740" + instance)));
-        awaitStatus("http://127.0.0.1:808" + instance + "/actuator/health", 200);
+        awaitStatus("http://127.0.0.1:808" + instance + path, 200);
     }
 
     private void awaitStatus(String url, int status) {

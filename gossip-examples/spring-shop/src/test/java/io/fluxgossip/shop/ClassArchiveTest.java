@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,21 @@ class ClassArchiveTest {
     void imageOfTheShopIsBuiltAsThePageSays() throws IOException {
         assertThat(firstBlock("xml")).contains("<BP_JVM_AOTCACHE_ENABLED>true<");
         assertThat(Path.of("pom.xml")).content().containsIgnoringWhitespaces(firstBlock("xml"));
+    }
+
+    private static String trainingOptions() throws IOException {
+        return firstBlock("xml").split("</?TRAINING_RUN_JAVA_TOOL_OPTIONS>", -1)[1];
+    }
+
+    @Test
+    void manifestsHaveTheOptionsOfTheTrainingAndAMemoryLimit() throws IOException {
+        assertThat(trainingOptions()).contains("--enable-native-access=ALL-UNNAMED");
+        for (Path manifest : List.of(PAGE, Path.of("../kubernetes/shop.yaml"))) {
+            assertThat(manifest)
+                    .content()
+                    .containsPattern("JAVA_TOOL_OPTIONS,?\\s+value: \"?" + Pattern.quote(trainingOptions()) + "[\"\n]")
+                    .contains("limits: {memory: 1Gi}");
+        }
     }
 
     @Test
@@ -82,13 +98,14 @@ class ClassArchiveTest {
     }
 
     /** With {@code -Xshare:on}, the JVM fails if it cannot use the archive. */
-    private ProcessBuilder withArchive() {
+    private ProcessBuilder withArchive() throws IOException {
         return java("-Xshare:on", "-XX:SharedArchiveFile=shop.jsa", "-Xlog:class+load", "-jar", "shop/shop.jar");
     }
 
-    private ProcessBuilder java(String... arguments) {
+    private ProcessBuilder java(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(ChildJvm.JAVA.toString()));
         command.addAll(ShopProcess.OPTIONS);
+        command.addAll(List.of(trainingOptions().split(" ", -1)));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).directory(folder.toFile());
     }
