@@ -8,7 +8,8 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Converts keys or values to bytes and back. Keys that are equal must have equal bytes.
+ * Converts keys or values to bytes and back. Keys that are equal must have equal bytes. Keys and the elements of sets
+ * are identified by their bytes: once their record has a further field or getter, it no longer finds the stored ones.
  *
  * <p>A write is encoded on the thread that subscribes to it. Values are decoded on the thread that reads, or on that of
  * the subscriber. An exception or error of a codec reaches that caller or subscriber only, as a {@link

@@ -206,6 +206,9 @@ public interface GossipNode extends Disposable, AutoCloseable {
      * files are free and durable topics are stored, after 10 s at most. For {@code try (GossipNode node = ...)}. On a
      * thread that must not block, such as an event loop, it returns immediately; {@link #onDispose} completes when the
      * node is closed. Conditional writes that wait for a topic that is not ready fail.
+     *
+     * <p>The members take this for a crash: they declare the node failed, and lack the writes that it has not sent. To
+     * stop a service, call {@link #leave()}; without Spring Boot, do so in a shutdown hook.
      */
     @Override
     default void close() {

@@ -8,6 +8,9 @@ import reactor.core.publisher.Mono;
  * A replicated map of sets, opened by {@link TopicSpec#set}. Elements are sent one by one, so the size of a set does
  * not matter. Returned sets are unmodifiable. A key whose set is empty has no value.
  *
+ * <p>Elements are identified by their bytes. Once their class writes a further property, for a new field or a method
+ * such as {@code isLocal()}, {@link #remove} and {@link #contains} miss the stored ones. Prefer ids as elements.
+ *
  * <p>Writes fail as those of a {@link Topic} do; nothing was written then.
  */
 public interface SetTopic<K, E> extends ReadableTopic<K, Set<E>> {

@@ -107,6 +107,9 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      * at the same time, the last writer wins and the other update is lost. The call waits until the topic is {@link
      * #ready()}, for 30 s at most.
      *
+     * <p>A function that returns its argument still writes. That write wins against an earlier one of another node that
+     * has not arrived yet. So in a sweep over many keys, call this only for the values that have to change.
+     *
      * <p>The new value keeps the remaining lifetime of the old one. If the old one is {@linkplain Put#owned owned},
      * this node becomes the owner, so the value no longer ends with the node that wrote it. Taking a value from another
      * owner logs a warning, and fails with an {@link IllegalStateException} on a {@linkplain NodeSpec#strict strict}

@@ -11,7 +11,10 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.rsocket.Cluster;
 import java.time.Duration;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Runs the examples of docs/reference/events.md on two nodes that have just started. */
 @Tag("slow")
@@ -45,6 +50,7 @@ class EventsPageTest {
     }
 
     private void handle(@Nullable Object event) {
+        Mono.delay(Duration.ZERO).block(Cluster.LIMIT); // Each handler may block.
         handled.add(Objects.requireNonNullElse(event, "absent"));
         if (event instanceof Event.Received<?> received && received.number() == 10) {
             throw new IllegalStateException("the database was away");
@@ -81,6 +87,7 @@ class EventsPageTest {
                     }
                 })
                 .bufferTimeout(100, ofSeconds(1), /* fairBackpressure= */ true)
+                .publishOn(Schedulers.boundedElastic(), 1) // The thread of the timer must not block.
                 .subscribe(batch -> handle(batch));
         // docs end
         orders.publish(new Order("own", 1)).block(Cluster.LIMIT);
@@ -88,6 +95,16 @@ class EventsPageTest {
 
         Await.until("a batch", () -> !handled.isEmpty());
         assertThat(handled).containsExactly(List.of(new Order("tea", 1)));
+
+        orders(other)
+                .publishAll(Flux.range(1, 5_000).map(amount -> new Order("tea", amount)))
+                .block(Cluster.LIMIT);
+        Await.until(
+                "all events of a burst",
+                () -> handled.stream()
+                                .mapToInt(batch -> ((List<?>) batch).size())
+                                .sum()
+                        == 5_001);
     }
 
     private void reportMissed(long count) {
@@ -122,6 +139,25 @@ class EventsPageTest {
         assertThat(handled).doesNotContain("absent");
     }
 
+    @Test
+    @Tag("long")
+    void eventWhoseWriteNeverArrivesHoldsUpNeitherLaterEventsNorTheShutdown() {
+        Topic<String, Order> orders = node.topic(TopicSpec.of("by-id", Codec.utf8(), Codec.json(Order.class)));
+        EventTopic<Placed> placed = node.topic(TopicSpec.events("placed", Codec.json(Placed.class)));
+        Placed lost = new Placed("lost", new Version(1, new NodeId("crashed", 1)));
+        receive(orders, placed);
+
+        try (LogLines log = LogLines.ofAll()) {
+            placed.publish(lost).block(Cluster.LIMIT);
+            send(orders, placed, "17", new Order("tea", 1));
+            Await.until("both events", () -> handled.size() == 2);
+            placed.publish(lost).then(node.leave()).block(Cluster.LIMIT);
+
+            assertThat(handled).containsExactly("absent", new Order("tea", 1));
+            assertThat(log.errors()).isEmpty();
+        }
+    }
+
     private static void send(Topic<String, Order> orders, EventTopic<Placed> placed, String id, Order order) {
         // docs begin
         orders.put(id, order)
@@ -133,7 +169,9 @@ class EventsPageTest {
     private void receive(Topic<String, Order> orders, EventTopic<Placed> placed) {
         // docs begin
         placed.payloads()
-                .delayUntil(event -> orders.await(event.written()))
+                .delayUntil(event ->
+                        orders.await(event.written()).timeout(ofSeconds(10), Mono.empty(), Schedulers.boundedElastic()))
+                .onErrorComplete(NodeClosedException.class)
                 .subscribe(event -> handle(orders.get(event.id())));
         // docs end
     }

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Runs the examples of the pages on streams, converged state, staleness and singletons, and those of diagnosis. */
@@ -103,7 +104,8 @@ class ReadingPagesTest extends PageExamples {
         LongAdder changeCount = new LongAdder();
         // docs begin
         flags.changes()
-                .subscribe(change -> archive.put("last", change.toString()).block());
+                .subscribe(change ->
+                        archive.put("last", change.toString()).onErrorComplete().block());
         // docs end
         // docs begin
         flags.changes().contextWrite(GossipNode.INLINE).subscribe(change -> changeCount.increment());
@@ -137,22 +139,6 @@ class ReadingPagesTest extends PageExamples {
     }
 
     @Test
-    void topicFollowsAView() {
-        Topic<String, String> source = texts("source").get(0);
-        Topic<String, String> copy = texts("copy").get(0);
-        View<String, String> worth = source.view();
-        // docs begin
-        Disposable copying = copy.mirror(worth.diffs(ofSeconds(1))).subscribe();
-        // docs end
-
-        source.put("tea", "250").block();
-        pass(ofSeconds(3));
-        copying.dispose();
-
-        assertThat(copy.snapshot()).isEqualTo(Map.of("tea", "250"));
-    }
-
-    @Test
     void convergedStatesFollowAWrite() {
         Topic<String, String> routes = texts("routes").get(0);
         // docs begin
@@ -177,15 +163,27 @@ class ReadingPagesTest extends PageExamples {
     }
 
     @Test
-    void sampledConvergedStatesEmit() {
+    @Tag("slow")
+    void sampledConvergedStatesReachASlowSubscriberThatBlocks() {
         Topic<String, String> routes = texts("routes").get(0);
         Disposable clock = cluster.runByItself();
         // docs begin
-        Flux<Snapshot<String, String>> eachSecond =
-                routes.converged(Ack.holders()).sample(ofSeconds(1));
+        Flux<Snapshot<String, String>> eachSecond = routes.converged(Ack.holders())
+                .sample(ofSeconds(1))
+                .onBackpressureLatest() // sample fails if the subscriber is still busy.
+                .publishOn(Schedulers.boundedElastic(), 1); // The thread of its timer must not block.
         // docs end
 
-        assertThat(eachSecond.blockFirst(ofSeconds(20))).isNotNull();
+        Flux<Version> writesOfThreeSamples =
+                Flux.range(1, 25).delayElements(ofMillis(100)).concatMap(number -> routes.put("eu", "route-" + number));
+        Flux<Snapshot<String, String>> handled = eachSecond.doOnNext(state -> {
+            if (state.entries().isEmpty()) {
+                writesOfThreeSamples.blockLast(ofSeconds(20));
+            }
+        });
+
+        assertThat(handled.any(state -> "route-25".equals(state.get("eu"))).block(ofSeconds(40)))
+                .isTrue();
         clock.dispose();
     }
 

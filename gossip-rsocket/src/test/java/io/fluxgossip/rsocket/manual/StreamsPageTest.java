@@ -1,43 +1,97 @@
 package io.fluxgossip.rsocket.manual;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.testing.SimulatedCluster;
-import java.time.Duration;
+import io.fluxgossip.View;
+import io.fluxgossip.fixtures.LogLines;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** Runs the example of docs/reference/streams.md. {@link DocsTest} checks that the page shows this code. */
-class StreamsPageTest {
+/** Runs the copies of docs/reference/streams.md and views.md. {@link DocsTest} checks that the pages show this code. */
+class StreamsPageTest extends PageExamples {
 
-    private static final Duration SECOND = Duration.ofSeconds(1);
+    private final List<Topic<String, String>> sources = texts("flags");
+    private final Topic<String, String> flags = sources.get(0);
+    private final List<Topic<String, String>> copies =
+            cluster.topics(TopicSpec.of("archive", Codec.utf8(), Codec.utf8()).maxKeys(2));
+    private final Topic<String, String> archive = copies.get(0);
 
     @Test
     void oneTopicFeedsAnother() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            List<Topic<String, String>> sources = cluster.topics(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
-            List<Topic<String, String>> copies = cluster.topics(TopicSpec.of("archive", Codec.utf8(), Codec.utf8()));
-            Topic<String, String> flags = sources.get(0);
-            Topic<String, String> archive = copies.get(0);
+        // docs begin
+        Flux<Map.Entry<String, String>> puts = flags.changes().handle((change, sink) -> {
+            if (change instanceof Change.Put<String, String> put) {
+                sink.next(Map.entry(put.key(), put.value()));
+            }
+        });
+        node.singleton("archive")
+                .run(stop -> archive.putAll(puts.takeUntilOther(stop)))
+                .subscribe();
+        // docs end
 
-            // docs begin
-            Flux<Map.Entry<String, String>> puts = flags.changes().handle((change, sink) -> {
-                if (change instanceof Change.Put<String, String> put) {
-                    sink.next(Map.entry(put.key(), put.value()));
-                }
-            });
-            archive.putAll(puts).subscribe();
-            // docs end
-            sources.get(1).put("search", "on").block(SECOND);
-            cluster.advance(SECOND);
+        expectCopyToResumeAfterARefusal();
+        expectQuietLeave();
+    }
 
-            assertThat(copies.get(1).snapshot()).isEqualTo(Map.of("search", "on"));
+    @Test
+    void topicFollowsAView() {
+        Topic<String, String> copy = archive;
+        View<String, String> worth = flags.view();
+        Disposable copying = node.singleton("copy")
+                .run(stop -> copy.mirror(worth.diffs(ofSeconds(1)).takeUntilOther(stop)))
+                .subscribe();
+
+        expectCopyToResumeAfterARefusal();
+        expectQuietLeave();
+        assertThat(copying.isDisposed()).isTrue();
+    }
+
+    @Test
+    void blockingSubscriberOutlivesARefusedWrite() {
+        archive.putAll(Map.of("one", "v", "two", "v")).block();
+        flags.changes()
+                .subscribe(change ->
+                        archive.put("last", change.toString()).onErrorComplete().block());
+
+        pass(ofSeconds(1));
+        archive.remove("one").then(flags.put("search", "on")).block();
+        pass(ofSeconds(1));
+
+        assertThat(archive.get("last")).contains("search");
+        expectQuietLeave();
+    }
+
+    private void expectCopyToResumeAfterARefusal() {
+        for (String flag : List.of("search", "sale", "one too many")) {
+            sources.get(1).put(flag, "on").block();
+            pass(ofSeconds(3));
+        }
+        assertThat(copies.get(1).snapshot()).isEqualTo(Map.of("search", "on", "sale", "on"));
+
+        flags.remove("one too many").then(flags.put("sale", "off")).block();
+        pass(ofSeconds(30));
+        assertThat(copies.get(1).snapshot()).isEqualTo(Map.of("search", "on", "sale", "off"));
+    }
+
+    private void expectQuietLeave() {
+        try (LogLines lines = LogLines.ofAll()) {
+            Flux.interval(ofMillis(1), cluster.scheduler())
+                    .take(500)
+                    .concatMap(tick -> sources.get(1).put("sale", "v" + tick))
+                    .subscribe();
+            node.leave().subscribe();
+            pass(ofSeconds(20));
+
+            assertThat(lines.errors()).isEmpty();
         }
     }
 }
