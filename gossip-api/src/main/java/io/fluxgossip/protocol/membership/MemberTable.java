@@ -33,6 +33,9 @@ final class MemberTable {
     /** The sum of the hashes of all present members. Nodes compare it to detect that their tables differ. */
     private long fingerprint;
 
+    /** The share of the observers in that sum. */
+    private long observersFingerprint;
+
     private int presentCount;
     private int presentObserverCount;
     private int strangerCount;
@@ -206,6 +209,13 @@ final class MemberTable {
 
     long fingerprint() {
         return fingerprint;
+    }
+
+    /** Returns the fingerprint to compare with a peer. An observer does not list the other observers. */
+    long fingerprintFor(@Nullable Row peer) {
+        return peer != null && peer.isPresent() && peer.memberState.isObserver()
+                ? fingerprint - observersFingerprint + hash(peer.memberState)
+                : fingerprint;
     }
 
     int revision() {
@@ -455,6 +465,7 @@ final class MemberTable {
             presentCount += sign;
             presentObserverCount += memberState.isObserver() ? sign : 0;
             fingerprint += sign * hash(memberState);
+            observersFingerprint += memberState.isObserver() ? sign * hash(memberState) : 0;
         }
     }
 
