@@ -58,7 +58,9 @@ public final class PushTargets {
 
     private void schedule(NodeId peer, OpenTopic topic, NodeId origin, long cursor, int changes, long windowMillis) {
         PeerLink link = links.to(peer);
-        if (cursor < topic.replica().watermark(origin)) {
+        if (topic.readers().mayBeRefusedBy(peer, origin)) {
+            offer(peer, topic, origin, cursor);
+        } else if (cursor < topic.replica().watermark(origin)) {
             link.pushes().extend(topic.name(), origin, cursor, changes);
             releaseAfterWindow(link, topic, windowMillis);
         }
@@ -66,6 +68,10 @@ public final class PushTargets {
 
     /** Pushes the writes of an origin after a timestamp, even if they were sent before, and without a window. */
     public void resend(NodeId peer, OpenTopic topic, NodeId origin, long after) {
+        if (topic.readers().mayBeRefusedBy(peer, origin)) {
+            offer(peer, topic, origin, after);
+            return;
+        }
         PeerLink link = links.to(peer);
         link.pushes().lower(topic.name(), origin, after);
         link.pushes().release(topic.name());

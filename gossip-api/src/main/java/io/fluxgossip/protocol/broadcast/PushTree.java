@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  *       {@value #MIN_HOPS_SAVED} hops shorter replaces the parent.
  * </ul>
  *
+ * <p>If some members may only read, the writers have an overlay of their own besides, and each reader is a leaf of a
+ * few writers: see {@link io.fluxgossip.protocol.topic.Readers}.
+ *
  * <p>All origins of a topic share the tree, but only one at a time may prune it or take shortcuts: see
  * {@link #tryToShapeTree}.
  */
@@ -126,9 +129,10 @@ final class PushTree extends Strategy {
     }
 
     private void pushOrAnnounce(NodeId origin, long oldWatermark, int changes, RunSource source) {
-        List<NodeId> receivers = neighbours();
+        List<NodeId> receivers = receivers(origin);
         long watermark = topic.replica().watermark(origin);
-        boolean isAnnouncedNow = !lazyPeers.isEmpty() && announceOrCollect(origin);
+        boolean isAnnouncedNow =
+                (!lazyPeers.isEmpty() || !topic.readers().isSelfLikelyWriter()) && announceOrCollect(origin);
         // Until the tree is pruned, a node receives each update from all its neighbours.
         boolean isTooLargeToRisk = lazyPeers.isEmpty() && changes == 1 && exceedsOnePush(origin, watermark);
         for (NodeId peer : receivers) {
@@ -136,6 +140,10 @@ final class PushTree extends Strategy {
             if (lazyPeers.contains(peer)) {
                 if (isAnnouncedNow && cursor < watermark) {
                     targets.announce(peer, topic, origin);
+                }
+            } else if (!topic.readers().isSelfLikelyWriter() && topic.readers().mayBeRefusedBy(peer, origin)) {
+                if (isAnnouncedNow) {
+                    targets.offer(peer, topic, origin, cursor);
                 }
             } else if (source.isCatchUp()
                     || (isTooLargeToRisk && nodes.capabilitiesOf(peer).offers())) {
@@ -178,8 +186,9 @@ final class PushTree extends Strategy {
 
     @Override
     void announceCollected() {
-        List<NodeId> lazy = neighbours().stream().filter(lazyPeers::contains).toList();
-        collected.forEach(origin -> announceTo(lazy, origin, context.self()));
+        for (NodeId origin : collected) {
+            announceTo(receivers(origin).stream().filter(lazyPeers::contains).toList(), origin, context.self());
+        }
         beginPeriod();
         announced.addAll(collected);
         collected.clear();
@@ -221,7 +230,7 @@ final class PushTree extends Strategy {
         boolean mayShape = tryToShapeTree(origin);
         boolean isWorthwhile = mayShape && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
         Digest held = Digest.of(origin, topic.replica().knownUpTo(origin));
-        if (isWorthwhile && areBothConnected && graft(announcer, held)) {
+        if (isWorthwhile && areBothConnected && topic.mayWrite(announcer) && graft(announcer, held)) {
             prune(route.from());
             routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
         }
@@ -287,6 +296,7 @@ final class PushTree extends Strategy {
 
     @Override
     void onPrune(NodeId from) {
+
         lazyPeers.add(from);
         Optional.ofNullable(links.up(from))
                 .ifPresent(link -> link.pushes().abandonBacklog(topic.name(), context.nowMillis()));
@@ -334,8 +344,9 @@ final class PushTree extends Strategy {
     /** Announces to the eager neighbours only, since the lazy ones were sent an announcement with each update. */
     @Override
     void announceTrailing(NodeId origin, NodeId from) {
-        List<NodeId> eager =
-                neighbours().stream().filter(peer -> !lazyPeers.contains(peer)).toList();
+        List<NodeId> eager = receivers(origin).stream()
+                .filter(peer -> !lazyPeers.contains(peer))
+                .toList();
         announceTo(eager, origin, from);
     }
 
@@ -351,10 +362,23 @@ final class PushTree extends Strategy {
         prunedMillis.keySet().retainAll(lazyPeers);
     }
 
+    /** Returns the neighbours, and the leaves if they are likely to accept the writes of an origin from this node. */
+    private List<NodeId> receivers(NodeId origin) {
+        boolean hasLeaves = topic.readers().exist()
+                && randomDegree(tree.overlay()) > 0
+                && (topic.readers().isSelfLikelyWriter() || origin.equals(topic.writer()));
+        return hasLeaves
+                ? Stream.concat(neighbours().stream(), topic.readers().leaves(links::isConnected))
+                        .distinct()
+                        .toList()
+                : neighbours();
+    }
+
     private List<NodeId> neighbours() {
         List<NodeId> cached = neighbours;
         if (cached == null) {
-            cached = drawNeighbours();
+            cached =
+                    randomDegree(tree.overlay()) > 0 ? topic.readers().withSources(drawNeighbours()) : drawNeighbours();
             neighbours = cached;
         }
         return cached;
@@ -378,6 +402,10 @@ final class PushTree extends Strategy {
                     .among(Stream.concat(peers.all().stream(), observers)
                             .sorted()
                             .toList());
+        }
+        if (topic.readers().exist()
+                && before.stream().anyMatch(member -> !peers.contains(member) && topic.mayWrite(member))) {
+            lazyPeers.clear(); // Any reader or writer may have lost its parent.
         }
         // A departure splits the tree. All edges of the former neighbours become eager, which joins the parts again.
         Predicate<NodeId> hasLostNeighbour =

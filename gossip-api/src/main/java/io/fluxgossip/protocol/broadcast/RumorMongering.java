@@ -107,6 +107,10 @@ final class RumorMongering extends Strategy {
         activeRumors.values().removeIf(Deque::isEmpty);
         if (topic.mode().pushes() && !activeRumors.isEmpty()) {
             pushRumors(selectRandomPeers());
+            if (!topic.readers().isSelfLikelyWriter()) {
+                // The other rumors were only offered, and an offer gets no feedback that would end them.
+                activeRumors.keySet().removeIf(origin -> !origin.equals(topic.writer()));
+            }
             roundAlarm.arm(context.untilNextRound(settings.interval().toMillis()));
         } else {
             activeRumors.clear();

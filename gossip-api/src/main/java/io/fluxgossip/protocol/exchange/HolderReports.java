@@ -33,7 +33,7 @@ public final class HolderReports {
     private final PushScheduler pushScheduler;
     private final Confirmations confirmations;
 
-    /** The topics that some node lacks. In most clusters there are none. */
+    /** The topics that some node lacks or may only read. In most clusters there are none. */
     private final Set<OpenTopic> partial = new LinkedHashSet<>();
 
     public HolderReports(
@@ -53,7 +53,7 @@ public final class HolderReports {
         this.confirmations = confirmations;
     }
 
-    /** Returns the open topics that some node lacks. */
+    /** Returns the open topics that some node lacks or may only read. */
     Set<OpenTopic> partialTopics() {
         return partial;
     }
@@ -183,7 +183,7 @@ public final class HolderReports {
     }
 
     private void updatePartial(OpenTopic topic) {
-        if (topic.holders().isLackedByAny()) {
+        if (topic.holders().isLackedByAny() || topic.readers().exist()) {
             partial.add(topic);
         } else {
             partial.remove(topic);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives exchanges to the topics that cannot use the peer of a regular round, which is any member: some members lack
- * them, or they have a topology. Such a topic <i>visits</i> its {@linkplain OpenTopic#partners partners} in turn,
- * whether they are connected or not.
+ * them or may only read them, or they have a topology. Such a topic <i>visits</i> its {@linkplain OpenTopic#partners
+ * partners} in turn, whether they are connected or not.
  *
  * <p>A topic whose updates depend on visits makes one in each round, until all partners have shown the same state.
  * Otherwise it makes one after {@value #QUIET_ROUNDS} rounds without a holder, which repairs what is left.
@@ -110,7 +110,7 @@ final class HolderVisits {
     private static boolean isServedBy(NodeId peer, OpenTopic topic) {
         return topic.hasTopology()
                 ? topic.partners().contains(peer)
-                : topic.holders().isExpectedToHold(peer);
+                : topic.holders().isExpectedToHold(peer) && topic.mayWrite(peer);
     }
 
     private boolean hasRoom(SetMultimap<NodeId, OpenTopic> plan, NodeId peer) {

@@ -27,7 +27,8 @@ final class MissingWrite {
     /** The evidence that a peer holds a write, from the weakest reason for a request to the strongest. */
     enum Evidence {
         /**
-         * A caller waits for a version that this peer may hold, and that may not even exist. The peer is asked once.
+         * This peer may hold a version that a reader has, or that a caller waits for and that may not even exist. The
+         * peer is asked once.
          */
         GUESSED,
         /** The peer holds a recent write, whose push is probably in flight. */

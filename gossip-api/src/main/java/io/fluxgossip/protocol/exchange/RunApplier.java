@@ -98,8 +98,12 @@ public final class RunApplier {
      */
     private List<Run> apply(
             OpenTopic topic, Delta delta, Coverage coverage, int hops, NodeId peer, boolean isConnected) {
+        boolean isPushed = coverage == Coverage.PUSHED || coverage == Coverage.PUSHED_TO_RELAY;
         if (!topic.mayWrite(peer) && !delta.isEmpty()) {
-            context.deny(peer, "write to topic '" + topic.name() + "'");
+            // A reader is not at fault if its answer to this node contains the entries of writers.
+            if (isPushed || !delta.origins().stream().allMatch(topic::mayWrite)) {
+                context.deny(peer, "write to topic '" + topic.name() + "'");
+            }
             return delta.runs();
         }
         List<Run> duplicates = new ArrayList<>();
@@ -109,7 +113,6 @@ public final class RunApplier {
                 .roleOf(peer)
                 .accepted(peer, delta.heldAt(context.leaseMillis()).runs());
         topic.fullTopicPolicy().makeRoomFor(runs);
-        boolean isPushed = coverage == Coverage.PUSHED || coverage == Coverage.PUSHED_TO_RELAY;
         boolean isBulk = !isPushed && WireSize.delta(delta) >= PushQueue.BULK_BYTES;
 
         for (int i = 0; i < runs.size(); i++) {
