@@ -83,7 +83,7 @@ public final class Handovers {
     private void logLastCopy(String topic) {
         String line =
                 "{} takes the last copy of topic '{}' out of the cluster, with {} keys: no member that stays has it"
-                        + " open";
+                        + " open and may write it";
         int keys = core.replica(topic).size();
         if (members.hasHadMembers()) {
             LOG.warn(line, loop.id().name(), topic, keys);
