@@ -10,6 +10,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import java.time.Duration;
@@ -37,6 +38,9 @@ public final class LibraryTopicNode implements TopicNode {
             String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync, Integer maxLinks) {
         boolean isObserver = name.startsWith(OBSERVER);
         NodeSpec settings = NodeSpec.of("mixed", name).deltaBytes(4_096).maxLinks(maxLinks);
+        if (name.startsWith(READER) || name.startsWith(WRITER)) {
+            settings = settings.rights(Rights.readOnly(other -> other.startsWith(READER)));
+        }
         node = LibraryMember.start(isObserver ? settings.observer() : settings, name, seeds, wire, time, randomSeed);
         spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8())
                 .mode(isSync ? Mode.sync() : Mode.async(Duration.ofSeconds(1)));

@@ -17,6 +17,11 @@ public interface TopicNode {
     /** A node whose name begins with this is an observer that forgets deletes at once. */
     String OBSERVER = "observer";
 
+    /** A node whose name begins with this or with {@link #WRITER} lets such nodes only read. */
+    String READER = "reader";
+
+    String WRITER = "writer";
+
     /** Returns the id of this run of the node. */
     String id();
 
