@@ -4,6 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The codecs that {@link Codec} offers. */
 public final class Codecs {
@@ -12,7 +13,15 @@ public final class Codecs {
 
     public static final Codec<byte[]> BYTES = new Functions<>("bytes", Bytes::copyOf, Bytes::toArray);
 
+    /** Stands for any malformed bytes in a decoded text. */
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
     private Codecs() {}
+
+    /** Returns whether a codec is known to decode no other bytes to an equal object, as for well-formed text. */
+    public static boolean hasOneEncoding(Codec<?> codec, @Nullable Object decoded) {
+        return codec.equals(UTF8) && decoded instanceof String text && text.indexOf(REPLACEMENT_CHARACTER) < 0;
+    }
 
     /** A codec made of two functions. */
     public record Functions<T>(String name, Function<T, Bytes> encoder, Function<Bytes, T> decoder)

@@ -244,6 +244,12 @@ public final class EntryCodec<K, V> {
         return decodeOrSkip("key", parts.keys(), bytes, bytes);
     }
 
+    /** Decodes a key if no other bytes can give an equal one, and returns null otherwise. Runs no application code. */
+    public @Nullable K decodeKeyIfUnambiguous(Bytes bytes) {
+        K key = parts.keys().equals(Codecs.UTF8) ? parts.keys().decode(bytes) : null;
+        return Codecs.hasOneEncoding(parts.keys(), key) ? key : null;
+    }
+
     /** Decodes a value; returns null if it is unreadable and is to be skipped (see {@link #decodeOrSkip}). */
     public @Nullable V decodeValueIfReadable(Entry entry) {
         return isForeign(entry) ? null : decodeOrSkip("value", valueDecoder, bytesOf(entry), entry.key());

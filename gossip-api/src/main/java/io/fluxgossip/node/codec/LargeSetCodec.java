@@ -1,6 +1,7 @@
 package io.fluxgossip.node.codec;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.codec.MergedCodecs;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.protocol.merge.LargeSets;
@@ -75,7 +76,8 @@ record LargeSetCodec<E>(MergedCodecs.Elements<E> lists, LargeSets largeSets) imp
         public boolean contains(@Nullable Object element) {
             Bytes bytes = EntryCodec.tryEncode(codec, element);
             boolean isFound = bytes != null && encoded.contains(bytes);
-            return isFound || (!codec.equals(Codec.utf8()) && decoded().contains(element));
+            return isFound
+                    || (!Codecs.hasOneEncoding(codec, element) && decoded().contains(element));
         }
 
         private Object writeReplace() {

@@ -1,6 +1,6 @@
 package io.fluxgossip.node.stream;
 
-import io.fluxgossip.Codec;
+import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
@@ -107,7 +107,8 @@ public final class LazyStates<K, V> {
             if (encoded == null) {
                 return rows().get(key);
             }
-            return snapshot.get(encoded) == null && !codec.parts().keys().equals(Codec.utf8())
+            return snapshot.get(encoded) == null
+                            && !Codecs.hasOneEncoding(codec.parts().keys(), key)
                     ? rows().get(key)
                     : lookUp(snapshot, encoded);
         }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A codec may decode different bytes to equal keys, such as JSON with its fields in another order. Such a key is
  * <i>ambiguous</i>: it has several entries in the topic, but one row in the map. The row has the value of the entry
- * whose encoded key sorts last, so the result does not depend on the order of the writes.
+ * whose encoded key sorts last, so the result does not depend on the order of the writes. Keys that cannot be
+ * ambiguous are only in the rows.
  */
 public final class StateDecoder<K, V> {
 
@@ -64,6 +65,11 @@ public final class StateDecoder<K, V> {
     private void update(Bytes encodedKey, @Nullable Entry before, @Nullable Entry entry) {
         boolean isValueUnchanged = before != null && entry != null && Objects.equals(before.value(), entry.value());
         if (isValueUnchanged) {
+            return;
+        }
+        K text = codec.decodeKeyIfUnambiguous(encodedKey);
+        if (text != null) {
+            rows = rows.with(text, entry == null ? null : valueDecoder.decode(entry));
             return;
         }
         K key = entry == null
