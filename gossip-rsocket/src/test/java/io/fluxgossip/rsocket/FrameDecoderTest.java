@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -114,5 +116,18 @@ class FrameDecoderTest {
 
         assertThat(parts).hasValue(1);
         assertThat(socket.finishAndReleaseAll()).isTrue();
+    }
+
+    @Test
+    void socketIsReadSeveralTimesForEachWakeUp() {
+        NioSocketChannel socket = new NioSocketChannel();
+        try {
+            FrameDecoder.of(socket, () -> FrameFilter.MAX_FRAME_BYTES, () -> {});
+
+            MaxMessagesRecvByteBufAllocator buffers = socket.config().getRecvByteBufAllocator();
+            assertThat(buffers.maxMessagesPerRead()).isGreaterThan(1);
+        } finally {
+            socket.unsafe().closeForcibly();
+        }
     }
 }
