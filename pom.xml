@@ -631,6 +631,16 @@
             <overview>${maven.multiModuleProjectDirectory}/docs/overview.html</overview>
             <!-- All packages that the module descriptors do not export; .ci/run compares. -->
             <excludePackageNames>*.access:*.codec:*.node:*.node.*:*.protocol:*.protocol.broadcast:*.protocol.context:*.protocol.event:*.protocol.exchange:*.protocol.link:*.protocol.membership:*.protocol.merge:*.protocol.confirmation:*.protocol.sketch:*.protocol.store:*.protocol.table:*.protocol.topic:*.simulation:*.spring.settings:*.time:*.rsocket.wire:*.rsocket.encryption</excludePackageNames>
+            <groups>
+              <group>
+                <title>For applications</title>
+                <packages>io.fluxgossip*</packages>
+              </group>
+              <group>
+                <title>Wire types for transports and storages</title>
+                <packages>io.fluxgossip.protocol.message</packages>
+              </group>
+            </groups>
             <skippedModules>simulator,gossip-examples,spring-shop,compatibility,benchmarks</skippedModules>
           </configuration>
         </plugin>
@@ -804,6 +814,30 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licence-of-javadoc</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${project.build.outputDirectory}/META-INF</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -13,7 +13,6 @@ import java.util.function.BiPredicate;
  * not there has the watermark 0. A fragment, a digest of some origins only, has the same form; the message says which.
  *
  * @param watermarks timestamps by origin, none negative
- * @hidden
  */
 public record Digest(NavigableMap<NodeId, Long> watermarks) {
 

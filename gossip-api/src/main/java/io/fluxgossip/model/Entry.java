@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param lease the lifetime and ownership of the value; null if it does not expire, and for a delete
  * @param seenMillis the milliseconds between the previous write to this key that the writer knew of and this write;
  *     {@link #NONE_SEEN} if it knew of none
- * @hidden
  */
 public record Entry(
         Bytes key,

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *     in a message, its remaining lifetime
  * @param owned whether the value expires when its owner fails, leaves or restarts
  * @param orphaned whether the node that holds the value considers the owner down; always false in a message
- * @hidden
  */
 public record Lease(long ttlMillis, long endMillis, boolean owned, boolean orphaned) {
 
