@@ -8,6 +8,14 @@ on:
     - cron: '17 2 * * *'
   workflow_dispatch:
 
+permissions:
+  contents: read
+
+# A new push to a pull request cancels its earlier run. Other runs are finished.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
   fast-tier:
     strategy:
@@ -24,6 +32,13 @@ jobs:
           java-version: 17
           cache: maven
       - run: mvn -B -ntp verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.os }}
+          path: '**/target/surefire-reports/'
+          if-no-files-found: ignore
+          retention-days: 14
 
   # All stages run each night and on request, and the default ones for each push.
   stages:
@@ -76,3 +91,10 @@ jobs:
       - if: matrix.stage == 'long'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus nginx
       - run: .ci/run ${{ matrix.stage }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.stage }}
+          path: '**/target/surefire-reports/'
+          if-no-files-found: ignore
+          retention-days: 14

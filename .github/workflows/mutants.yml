@@ -5,6 +5,11 @@ on:
     - cron: '43 3 * * 0'
   workflow_dispatch:
 
+permissions:
+  contents: read
+
+concurrency: mutants
+
 jobs:
   store:
     runs-on: ubuntu-latest
@@ -17,3 +22,10 @@ jobs:
           java-version: 17
           cache: maven
       - run: .ci/run mutants
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-mutants
+          path: '**/target/pit-reports/'
+          if-no-files-found: ignore
+          retention-days: 14
