@@ -86,7 +86,11 @@ class ObserverCommandsTest {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(line.split(" "));
-        return new Result(status, out.toString(), err.toString());
+        return new Result(status, textOf(out), textOf(err));
+    }
+
+    private static String textOf(Writer printed) {
+        return printed.toString().replace(System.lineSeparator(), "\n");
     }
 
     private static void assertFails(Result result, int status, String cause) {
