@@ -46,6 +46,7 @@ import io.fluxgossip.benchmarks.tables.ViewTables;
 import io.fluxgossip.benchmarks.tables.ZoneTable;
 import io.fluxgossip.benchmarks.views.FilterRates;
 import io.fluxgossip.benchmarks.views.LiveMapReads;
+import io.fluxgossip.benchmarks.views.RecordHeap;
 import io.fluxgossip.benchmarks.views.ViewCosts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -104,15 +106,15 @@ public final class Main {
     @Command(
             description =
                     "Rewrite sections of the benchmark page, each as soon as it is measured. All of them take about"
-                            + " an hour.")
+                            + " 75 minutes.")
     void report(
             @Option(
                             names = "--section",
                             split = ",",
                             paramLabel = "<name>",
                             description =
-                                    "Sections to rewrite: processes, situations, bursts, traffic, memory (default:"
-                                            + " all).")
+                                    "Sections to rewrite: processes, sustained, situations, bursts, traffic, memory"
+                                            + " (default: all).")
                     @Nullable
                     List<Section> sections,
             @Option(names = "--quick", description = "Run one turn, with smaller sizes.") boolean quick,
@@ -141,13 +143,14 @@ public final class Main {
                     + (quick ? " --quick" : " --turns " + count);
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
-                case SITUATIONS -> {
+                case SITUATIONS, SUSTAINED -> {
+                    Set<Kind> kinds = section == Section.SUSTAINED ? Kind.OF_SUSTAINED : Kind.OF_SITUATIONS;
                     ProcessRuns runs = new ProcessRuns(inProcesses(IN_PROCESSES, out), count, 1, progress);
                     out.write(
                             section,
                             arguments,
                             ProcessTables.situations(
-                                    runs.measure(Kind.OF_SITUATIONS, List.of(3)).get(0)));
+                                    runs.measure(kinds, List.of(3)).get(0)));
                 }
                 case BURSTS ->
                     out.write(
@@ -352,7 +355,9 @@ public final class Main {
         costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1));
         costs.add(ViewCosts.measure(ViewCosts.Pipeline.FILTER, 10_000, 1_000));
         progress.accept("views: rates");
-        out.write(ViewTables.of(costs, FilterRates.measure(100_000)) + ViewTables.reads(LiveMapReads.measure(100_000)));
+        out.write(ViewTables.of(costs, FilterRates.measure(100_000))
+                + ViewTables.reads(LiveMapReads.measure(100_000))
+                + ViewTables.records(RecordHeap.measure(100_000)));
     }
 
     // Flux Gossip alone

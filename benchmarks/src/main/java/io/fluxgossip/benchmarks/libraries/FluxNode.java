@@ -4,7 +4,6 @@ import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
-import io.fluxgossip.EventSpec;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
@@ -187,16 +186,7 @@ final class FluxNode implements Node {
 
     @Override
     public Events events(Consumer<String> subscriber) {
-        return events(TopicSpec.events(NAME, Codec.utf8()), subscriber);
-    }
-
-    @Override
-    public Events shortLivedEvents(Consumer<String> subscriber) {
-        return events(TopicSpec.events(NAME, Codec.utf8()).keep(Duration.ofSeconds(2)), subscriber);
-    }
-
-    private Events events(EventSpec<String> eventSpec, Consumer<String> subscriber) {
-        EventTopic<String> topic = node.topic(eventSpec);
+        EventTopic<String> topic = node.topic(TopicSpec.events(NAME, Codec.utf8()));
         topic.payloads().subscribe(subscriber);
         return new Events() {
             @Override

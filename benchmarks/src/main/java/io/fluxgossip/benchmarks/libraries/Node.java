@@ -25,11 +25,6 @@ public interface Node {
     /** Opens the topic of events, and passes each event that reaches this node to the subscriber. */
     Events events(Consumer<String> subscriber) throws Exception;
 
-    /** Opens events that are kept for 2 s, in a library that keeps them at all. */
-    default Events shortLivedEvents(Consumer<String> subscriber) throws Exception {
-        return events(subscriber);
-    }
-
     /** Opens the map with a feed of its changes, for a library in which that takes further commands. */
     default State stateWithChanges() throws Exception {
         return state();

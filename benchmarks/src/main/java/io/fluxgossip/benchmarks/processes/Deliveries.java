@@ -57,8 +57,13 @@ final class Deliveries {
 
     /** Returns the delays of the updates that have reached all subscribers. */
     Spread millis() {
+        return millisFrom(0);
+    }
+
+    /** Works as {@link #millis}, without the updates before this one. */
+    Spread millisFrom(int first) {
         return new Spread(writtenUpdates()
-                .filter(update -> delivered[update] != NEVER)
+                .filter(update -> update >= first && delivered[update] != NEVER)
                 .mapToObj(update -> (delivered[update] - startOf(update)) / 1e6)
                 .toList());
     }

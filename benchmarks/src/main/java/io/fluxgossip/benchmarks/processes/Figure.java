@@ -9,7 +9,7 @@ import java.util.List;
  */
 public record Figure(String label, boolean isRate) {
 
-    /** Median delay at 500 updates a second; in new processes at 100 a second. */
+    /** Median delay at 500 updates a second, unless the {@link Kind} has another rate. */
     public static final Figure MEDIAN = new Figure("median, ms", false);
 
     /** 99th percentile of the delays of {@link #MEDIAN}. */

@@ -14,8 +14,7 @@ public enum Kind {
     FIRST_UPDATES("New processes"),
     /** Events, after a warm-up. */
     EVENTS("Events"),
-    /** Events with the settings for a short tail, which only Flux Gossip gets. */
-    TUNED_EVENTS("Events with ZGC and `keep` 2 s"),
+
     /** Additions to counters, after a warm-up. */
     COUNTERS("Counter's `add`"),
     /** Writes that return when all members hold them. A delay ends with that return. */
@@ -47,7 +46,14 @@ public enum Kind {
     /** The writes of {@link #CONFIRMED}, at 20 a second. */
     RARELY_CONFIRMED("`heldBy` all, 20 writes/s"),
     /** Updates of a map at 20 a second. A delay ends when the writer receives a converged state with the update. */
-    CONVERGED("`put` until `converged`, 20 writes/s");
+    CONVERGED("`put` until `converged`, 20 writes/s"),
+    /** Events at a steady rate, while the earlier ones expire. */
+    SUSTAINED_G1("10,000 events/s with G1"),
+    /** The events of {@link #SUSTAINED_G1}, with a collector that hardly pauses. */
+    SUSTAINED_ZGC("10,000 events/s with ZGC");
+
+    /** The kinds that keep a topic of events full. */
+    public static final Set<Kind> OF_SUSTAINED = Collections.unmodifiableSet(EnumSet.of(SUSTAINED_G1, SUSTAINED_ZGC));
 
     /** The kinds that measure delays and rates in a healthy cluster of any size. */
     public static final Set<Kind> OF_SPEED = Collections.unmodifiableSet(EnumSet.range(STATE, CONFIRMED));
@@ -82,12 +88,14 @@ public enum Kind {
     }
 
     boolean hasEvents() {
-        return this == EVENTS || this == TUNED_EVENTS;
+        return this == EVENTS || OF_SUSTAINED.contains(this);
     }
 
-    /** Returns the further options for each JVM of a library. */
-    List<String> jvmOptions(Library library) {
-        return this == TUNED_EVENTS && library.isFlux() ? List.of("-XX:+UseZGC", "-Xms512m") : List.of();
+    /** Returns the further options for each JVM of each library. */
+    List<String> jvmOptions() {
+        return OF_SUSTAINED.contains(this)
+                ? List.of(this == SUSTAINED_ZGC ? "-XX:+UseZGC" : "-XX:+UseG1GC", "-Xms1g", "-Xmx1g")
+                : List.of();
     }
 
     boolean usesArchive() {
@@ -108,8 +116,14 @@ public enum Kind {
             case FIRST_UPDATES, STALL, EIGHT_NODES, JOIN -> !library.isRedis();
             case REMOTE_READS -> library.isRedis();
             case TLS -> library.starterWithTls().isPresent();
-            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START, ARCHIVED_JOIN, DECODED_READS, TUNED_EVENTS ->
-                library.isFlux() || library.name().startsWith("jgroups");
+            case CONFIRMED,
+                    RARELY_CONFIRMED,
+                    START,
+                    ARCHIVED_START,
+                    ARCHIVED_JOIN,
+                    DECODED_READS,
+                    SUSTAINED_G1,
+                    SUSTAINED_ZGC -> library.isFlux() || library.name().startsWith("jgroups");
             case COUNTERS, CONVERGED, JSON_READS, LIVE_MAP_READS -> library.isFlux();
         };
     }

@@ -19,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
@@ -85,9 +84,8 @@ final class Member {
                 yield ofState;
             }
             case JOIN, ARCHIVED_JOIN -> filled(node.state(), number == 0);
-            case EVENTS, TUNED_EVENTS -> {
-                Consumer<String> subscriber = value -> onArrived.accept(numberOf(value));
-                Node.Events events = kind == Kind.EVENTS ? node.events(subscriber) : node.shortLivedEvents(subscriber);
+            case EVENTS, SUSTAINED_G1, SUSTAINED_ZGC -> {
+                Node.Events events = node.events(value -> onArrived.accept(numberOf(value)));
                 yield (key, value) -> events.publish(value);
             }
             case COUNTERS -> counting(node, onArrived);

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class ProcessTrial implements AutoCloseable {
 
     /** Time after which a process that does not answer is killed, so that it does not stop the other libraries. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
     /** Missing updates count as lost after this time without a delivery, or this long after the last write. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
@@ -152,7 +152,7 @@ final class ProcessTrial implements AutoCloseable {
             }
             List<String> arguments =
                     List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
-            List<String> options = new ArrayList<>(kind.jvmOptions(library));
+            List<String> options = new ArrayList<>(kind.jvmOptions());
             options.addAll(number == nodes - 1 ? optionsOfLast : List.of());
             processes.add(new Jvm(Member.class, "512m").startWith(options, arguments));
             joinNanos = answerOf(processes.get(number));
@@ -183,7 +183,7 @@ final class ProcessTrial implements AutoCloseable {
         Map<Figure, Double> figures = new LinkedHashMap<>(
                 switch (kind) {
                     case STATE, FIRST_UPDATES, EVENTS, COUNTERS, CONFIRMED -> measureSpeed();
-                    case TUNED_EVENTS -> measureBusy();
+                    case SUSTAINED_G1, SUSTAINED_ZGC -> measureSustained();
                     case STALL -> measureStall();
                     case EIGHT_NODES -> measureCosts();
                     case TLS ->
@@ -320,6 +320,13 @@ final class ProcessTrial implements AutoCloseable {
                 Math.min(busy.offeredMedianMillis(), LoadCurve.OVERLOADED_MILLIS),
                 Figure.BUSY_P99,
                 busy.millis().percentile(99));
+    }
+
+    /** Writes for a minute, and measures the last 20 s. Events have been expiring for 10 s by then. */
+    private Map<Figure, Double> measureSustained() {
+        Deliveries all = run(new Step(600_000, 10_000, 1));
+        Spread millis = all.millisFrom(400_000 / shortening);
+        return Map.of(Figure.MEDIAN, millis.median(), Figure.P99, millis.percentile(99));
     }
 
     private long ask(int node, String command) {

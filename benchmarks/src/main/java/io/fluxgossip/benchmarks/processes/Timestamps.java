@@ -19,7 +19,7 @@ final class Timestamps {
     static final int WRITES = 0;
 
     /** Largest number of updates in a step. */
-    private static final int CAPACITY = 100_000;
+    private static final int CAPACITY = 600_000;
 
     /** The number of the first update of the step, followed by the rows. */
     private final LongBuffer memory;

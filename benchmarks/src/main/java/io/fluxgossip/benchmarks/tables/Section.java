@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 /** A section of the generated part of the benchmark page. Each can be rewritten without the others. */
 public enum Section {
     PROCESSES("From a write to the last subscriber", "JGroups,Hazelcast"),
+    SUSTAINED("Events under sustained load", "JGroups"),
     SITUATIONS("Stalls, joins, reads and confirmations", "JGroups,Hazelcast"),
     BURSTS("Bursts", "RSocket,Reactor BOM,Netty"),
     TRAFFIC("Traffic", "JGroups,Hazelcast,Pekko,ScaleCube"),

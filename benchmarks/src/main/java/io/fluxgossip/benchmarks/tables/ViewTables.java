@@ -2,6 +2,7 @@ package io.fluxgossip.benchmarks.tables;
 
 import io.fluxgossip.benchmarks.jvm.Spread;
 import io.fluxgossip.benchmarks.views.FilterRates;
+import io.fluxgossip.benchmarks.views.RecordHeap;
 import io.fluxgossip.benchmarks.views.ViewCosts;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,15 @@ public final class ViewTables {
     public static String reads(Spread ratios) {
         return "\nAmong 100,000 rows, `LiveMap.get` takes " + NumberText.spread(ratios)
                 + " times as long as `ConcurrentHashMap.get`.\n";
+    }
+
+    public static String records(RecordHeap heap) {
+        Table table = new Table(List.of("Topic with text keys", "Heap alone", "Heap with one `countBy`"));
+        table.row(List.of(
+                NumberText.count(heap.keys()) + " JSON records of " + heap.valueBytes() + " B",
+                NumberText.bytes((double) heap.topicBytes()),
+                NumberText.bytes((double) heap.withViewBytes())));
+        return "\n" + table;
     }
 
     public static String of(List<ViewCosts.Row> costs, List<FilterRates.Row> rates) {

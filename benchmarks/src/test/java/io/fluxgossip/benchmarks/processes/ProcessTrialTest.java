@@ -160,7 +160,7 @@ class ProcessTrialTest {
     @ParameterizedTest
     @CsvSource({
         "flux, STALL",
-        "flux, TUNED_EVENTS",
+        "flux, SUSTAINED_ZGC",
         "flux, TLS",
         "flux, JOIN",
         "flux, READS",
