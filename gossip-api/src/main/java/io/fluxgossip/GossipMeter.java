@@ -12,7 +12,7 @@ public enum GossipMeter {
             "flux.gossip.announcements.sent",
             "messages",
             Type.COUNTER,
-            "Announcements of updates, and requests to a peer to stop pushing a topic."),
+            "Messages without entries, such as announcements of updates, confirmations and requests for them."),
     PUSHES_STALE(
             "flux.gossip.pushes.stale",
             "deltas",

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
@@ -15,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Runs the copies of docs/reference/streams.md and views.md. {@link DocsTest} checks that the pages show this code. */
 class StreamsPageTest extends PageExamples {
@@ -93,5 +95,21 @@ class StreamsPageTest extends PageExamples {
 
             assertThat(lines.errors()).isEmpty();
         }
+    }
+
+    @Test
+    void lateClientGetsTheLastConfirmedStateAndAStalledOneHoldsUpNoOther() {
+        Flux<Map<String, String>> shared =
+                flags.convergedView(Ack.holders()).states().replay(1).refCount();
+        Flux<Map<String, String>> forOneClient =
+                shared.onBackpressureLatest(); // A stalled client must not hold up the others.
+        forOneClient.concatMap(state -> Mono.never(), 0).subscribe();
+        for (int number = 1; number <= 5; number++) {
+            flags.put("sale", "v" + number).block();
+            pass(ofSeconds(1));
+        }
+        flags.put("sale", "unconfirmed").block();
+
+        assertThat(elementsOf(forOneClient)).map(state -> state.get("sale")).containsExactly("v5", "unconfirmed");
     }
 }
