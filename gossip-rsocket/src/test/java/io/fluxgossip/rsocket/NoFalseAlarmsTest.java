@@ -45,6 +45,7 @@ class NoFalseAlarmsTest {
             GossipMeter.WRITES_REFUSED,
             GossipMeter.UNREADABLE);
 
+    /** The ways in which a node can be given its seeds. */
     enum Seed {
         ADDRESSES,
         HOST_NAMES,

@@ -16,6 +16,7 @@ import reactor.core.publisher.Flux;
  */
 public record RecordHeap(int keys, int valueBytes, long topicBytes, long withViewBytes) {
 
+    /** A value with several short texts. */
     record Session(
             String user,
             String email,

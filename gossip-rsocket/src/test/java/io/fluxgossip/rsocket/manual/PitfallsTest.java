@@ -28,8 +28,10 @@ import reactor.core.publisher.Flux;
 /** Shows the behaviour of which the reference warns. */
 class PitfallsTest extends PageExamples {
 
+    /** The type of the elements in one version of an application. */
     record Host(String name) {}
 
+    /** The type of the elements in the next version. */
     record LaterHost(String name) {
         public boolean isLocal() {
             return name.equals("localhost");
