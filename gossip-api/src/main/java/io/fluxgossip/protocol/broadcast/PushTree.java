@@ -84,6 +84,9 @@ final class PushTree extends Strategy {
 
     private long periodEndMillis;
 
+    /** The origins that this node has offered once since the members changed, to find out whether it is a reader. */
+    private final Set<NodeId> offered = new SparseSet<>();
+
     /** The origins that have had further updates in that period, and are announced at its end. */
     private final Set<NodeId> collected = new SparseSet<>();
 
@@ -129,10 +132,16 @@ final class PushTree extends Strategy {
     }
 
     private void pushOrAnnounce(NodeId origin, long oldWatermark, int changes, RunSource source) {
-        List<NodeId> receivers = receivers(origin);
+        if (isOnlyOffered(origin)) {
+            if (offered.add(origin)) {
+                neighboursAndLeaves()
+                        .forEach(peer -> targets.offer(peer, topic, origin, source.cursorFor(peer, oldWatermark)));
+            }
+            return;
+        }
+        List<NodeId> receivers = neighboursAndLeaves();
         long watermark = topic.replica().watermark(origin);
-        boolean isAnnouncedNow =
-                (!lazyPeers.isEmpty() || !topic.readers().isSelfLikelyWriter()) && announceOrCollect(origin);
+        boolean isAnnouncedNow = !lazyPeers.isEmpty() && announceOrCollect(origin);
         // Until the tree is pruned, a node receives each update from all its neighbours.
         boolean isTooLargeToRisk = lazyPeers.isEmpty() && changes == 1 && exceedsOnePush(origin, watermark);
         for (NodeId peer : receivers) {
@@ -140,10 +149,6 @@ final class PushTree extends Strategy {
             if (lazyPeers.contains(peer)) {
                 if (isAnnouncedNow && cursor < watermark) {
                     targets.announce(peer, topic, origin);
-                }
-            } else if (!topic.readers().isSelfLikelyWriter() && topic.readers().mayBeRefusedBy(peer, origin)) {
-                if (isAnnouncedNow) {
-                    targets.offer(peer, topic, origin, cursor);
                 }
             } else if (source.isCatchUp()
                     || (isTooLargeToRisk && nodes.capabilitiesOf(peer).offers())) {
@@ -186,9 +191,9 @@ final class PushTree extends Strategy {
 
     @Override
     void announceCollected() {
-        for (NodeId origin : collected) {
-            announceTo(receivers(origin).stream().filter(lazyPeers::contains).toList(), origin, context.self());
-        }
+        List<NodeId> lazy =
+                neighboursAndLeaves().stream().filter(lazyPeers::contains).toList();
+        collected.forEach(origin -> announceTo(lazy, origin, context.self()));
         beginPeriod();
         announced.addAll(collected);
         collected.clear();
@@ -344,9 +349,9 @@ final class PushTree extends Strategy {
     /** Announces to the eager neighbours only, since the lazy ones were sent an announcement with each update. */
     @Override
     void announceTrailing(NodeId origin, NodeId from) {
-        List<NodeId> eager = receivers(origin).stream()
-                .filter(peer -> !lazyPeers.contains(peer))
-                .toList();
+        List<NodeId> receivers = isOnlyOffered(origin) ? neighbours() : neighboursAndLeaves();
+        List<NodeId> eager =
+                receivers.stream().filter(peer -> !lazyPeers.contains(peer)).toList();
         announceTo(eager, origin, from);
     }
 
@@ -357,21 +362,28 @@ final class PushTree extends Strategy {
 
     @Override
     void onMembersChanged() {
+        offered.clear();
         neighbours = null;
         lazyPeers.removeIf(peer -> !peers.contains(peer));
         prunedMillis.keySet().retainAll(lazyPeers);
     }
 
-    /** Returns the neighbours, and the leaves if they are likely to accept the writes of an origin from this node. */
-    private List<NodeId> receivers(NodeId origin) {
-        boolean hasLeaves = topic.readers().exist()
-                && randomDegree(tree.overlay()) > 0
-                && (topic.readers().isSelfLikelyWriter() || origin.equals(topic.writer()));
-        return hasLeaves
-                ? Stream.concat(neighbours().stream(), topic.readers().leaves(links::isConnected))
-                        .distinct()
-                        .toList()
-                : neighbours();
+    /** Whether this node takes itself for a reader, so that no peer is likely to accept the writes of an origin. */
+    private boolean isOnlyOffered(NodeId origin) {
+        return !topic.readers().isSelfLikelyWriter()
+                && !origin.equals(topic.writer())
+                && topic.switches().fetchesOffers();
+    }
+
+    /** A reader without a rule of its own is no leaf: such readers accept the updates from each other. */
+    private List<NodeId> neighboursAndLeaves() {
+        if (!topic.readers().exist() || randomDegree(tree.overlay()) == 0) {
+            return neighbours();
+        }
+        Stream<NodeId> leaves = topic.readers()
+                .leaves(reader -> links.isConnected(reader)
+                        && nodes.capabilitiesOf(reader).followsWriters());
+        return Stream.concat(neighbours().stream(), leaves).distinct().toList();
     }
 
     private List<NodeId> neighbours() {

@@ -24,6 +24,9 @@ public record Capabilities(long bits) {
      */
     public static final long STILL_COUNTING = 1 << 8;
 
+    /** Announced only by a node that has rights. */
+    public static final long FOLLOWS_WRITERS = 1 << 9;
+
     /** The capabilities of this version. */
     public static final Capabilities OWN = new Capabilities(RELAYS
             | COMPARES_KEYS
@@ -72,5 +75,10 @@ public record Capabilities(long bits) {
     /** Whether the member passes on within its zone what a push asks it to, or else declines with a prune. */
     public boolean relaysInZone() {
         return (bits & RELAYS_IN_ZONE) != 0;
+    }
+
+    /** Whether the member has rights, and keeps connections to a few members that may write a topic. */
+    public boolean followsWriters() {
+        return (bits & FOLLOWS_WRITERS) != 0;
     }
 }

@@ -81,9 +81,9 @@ public final class Readers {
                         .toList();
     }
 
-    /** Returns the connected readers that have this node among their sources. They keep those connections. */
-    public Stream<NodeId> leaves(Predicate<NodeId> isConnected) {
-        return readers.stream().filter(isConnected).filter(reader -> isLeaf.computeIfAbsent(reader, this::isSourceOf));
+    /** Returns those of the selected readers that have this node among their sources. */
+    public Stream<NodeId> leaves(Predicate<NodeId> selection) {
+        return readers.stream().filter(selection).filter(reader -> isLeaf.computeIfAbsent(reader, this::isSourceOf));
     }
 
     private boolean isSourceOf(NodeId reader) {
