@@ -52,7 +52,9 @@ final class LocalWrites {
 
     private Update store(OpenTopic topic, PendingWrite write) {
         topic.fullTopicPolicy().checkWrite(write);
-        return topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
+        Update update = topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
+        topic.onLocalWrite(update);
+        return update;
     }
 
     private void publish(OpenTopic topic, long oldWatermark, List<Update> updates) {

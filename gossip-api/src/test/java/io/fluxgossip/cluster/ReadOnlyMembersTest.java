@@ -264,4 +264,36 @@ class ReadOnlyMembersTest {
         assertThat(delayOfWrite(copies, 0)).isLessThan(ofMillis(100));
         assertThat(emits(copies.get(0).converged(Ack.holders()))).isTrue();
     }
+
+    @Test
+    void handoverWaitsForADisconnectedWriterAlthoughAReaderHasTheWrite() {
+        List<Topic<String, String>> copies = grow(2, 1, FLAGS);
+        cluster.cut(List.of("n1"), List.of("n2"));
+
+        copies.get(0)
+                .put("sale", "on")
+                .then(cluster.node("n1").leave(ofSeconds(30)))
+                .subscribe();
+        cluster.advance(ofSeconds(3));
+        cluster.heal();
+        cluster.runUntil(cluster.node("n1")::isDisposed);
+
+        assertThat(copies.get(1).get("sale")).isEqualTo("on");
+    }
+
+    @Test
+    @Tag("long")
+    void writerOnAThinLineLetsReadersWithoutARulePassItsWritesOn() {
+        IntStream.range(0, 34).forEach(number -> cluster.add("reader" + number, node -> node.rights(Rights.ALL)));
+        List<Topic<String, String>> copies = grow(2, 0, FLAGS);
+        cluster.bandwidth("n1", 200_000).bandwidth("n2", 200_000);
+
+        for (int number = 0; number < 50; number++) {
+            copies.get(number % 2).put("k" + number, "v".repeat(5_000)).block();
+            cluster.advance(ofMillis(200));
+        }
+
+        assertThat(cluster.runUntil(() -> copies.stream().allMatch(copy -> copy.size() == 50)))
+                .isLessThan(ofSeconds(1));
+    }
 }

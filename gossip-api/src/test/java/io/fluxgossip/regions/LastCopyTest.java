@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -16,6 +17,7 @@ import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +115,56 @@ class LastCopyTest {
         runUntilHolderIsSuspected();
 
         assertThat(Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30))))
+                .isLessThan(ofSeconds(1));
+    }
+
+    @Test
+    void deleteAndEventWaitForTheOnlyHolderWhileItIsDisconnected() {
+        EventSpec<String> spec = TopicSpec.events("progress", Codec.utf8());
+        CompletableFuture<String> event =
+                cluster.node("n3").topic(spec).payloads().next().toFuture();
+        GossipNode node = cluster.node("n1");
+        node.topic(spec);
+        node.topic(ORDERS).put("17", "open").block();
+        cluster.advance(ofSeconds(15));
+        cluster.cut(List.of("n1"), List.of("n3"));
+
+        node.topic(ORDERS)
+                .remove("17")
+                .then(node.topic(spec).publish("done"))
+                .then(node.leave(ofSeconds(30)))
+                .subscribe();
+        cluster.advance(ofSeconds(3));
+        cluster.heal();
+        cluster.runUntil(node::isDisposed);
+
+        assertThat(held.snapshot()).isEmpty();
+        assertThat(event).isCompletedWithValue("done");
+    }
+
+    @Test
+    void singletonAndDeletedOwnedValueDoNotWaitForASuspectedHolder() {
+        GossipNode node = cluster.node("n1");
+        Stream.of(node, cluster.node("n3"))
+                .forEach(one -> one.singleton("job").run(stop -> stop).subscribe());
+        node.topic(ORDERS)
+                .put("n1", "up", Put.owned())
+                .then(node.topic(ORDERS).remove("n1"))
+                .block();
+        cluster.advance(ofSeconds(15));
+        cluster.crash("n3");
+        runUntilHolderIsSuspected();
+
+        assertThat(Distances.timeOf(cluster, node.leave(ofSeconds(30)))).isLessThan(ofSeconds(1));
+    }
+
+    @Test
+    void topicThatTheSeedHoldsIsClosedWithoutWaitingForASilentMember() {
+        cluster.topics(ORDERS);
+        Topic<String, String> orders = startJob("worker").topic(ORDERS);
+        cluster.cutSilently("worker", "n3");
+
+        assertThat(Distances.timeOf(cluster, orders.put("17", "paid").then(orders.leave())))
                 .isLessThan(ofSeconds(1));
     }
 
