@@ -1,12 +1,14 @@
 package io.fluxgossip.regions;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.EventSpec;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
@@ -166,6 +168,25 @@ class LastCopyTest {
 
         assertThat(Distances.timeOf(cluster, orders.put("17", "paid").then(orders.leave())))
                 .isLessThan(ofSeconds(1));
+    }
+
+    @Test
+    void eventStopsWaitingWhenNoMemberIsLeft() {
+        List<EventTopic<String>> copies = Stream.of("n1", "n3")
+                .map(name -> cluster.node(name).topic(TopicSpec.events("progress", Codec.utf8())))
+                .toList();
+        cluster.advance(ofSeconds(15));
+        cluster.crash("n3");
+        runUntilHolderIsSuspected();
+        copies.get(0)
+                .publish("done")
+                .then(cluster.node("n1").leave(ofMinutes(5)))
+                .subscribe();
+        cluster.advance(ofMillis(100));
+
+        List.of("n2", "n4").forEach(cluster::crash);
+
+        assertThat(cluster.runUntil(cluster.node("n1")::isDisposed)).isLessThan(ofMinutes(1));
     }
 
     private void runUntilHolderIsSuspected() {
