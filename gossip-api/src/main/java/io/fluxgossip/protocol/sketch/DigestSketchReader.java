@@ -17,6 +17,12 @@ public final class DigestSketchReader implements PieceReader {
     /** Smallest number of symbols in a piece, unless fewer remain until {@link #maxSymbols}. */
     private static final int MIN_PIECE_SYMBOLS = 4;
 
+    /**
+     * Number of symbols in the first piece of a sketch that starts again. Those of the answer have not sufficed, and
+     * each further piece holds up all exchanges of the peer for a round trip.
+     */
+    private static final int RESTART_SYMBOLS = 12;
+
     private static final int MAX_PIECE_SYMBOLS = 2_000;
 
     private final String topic;
@@ -42,7 +48,8 @@ public final class DigestSketchReader implements PieceReader {
     @Override
     public Message.Symbols next(long nowMillis) {
         int sent = sketch.symbolCount();
-        int pieceSize = Math.min(MAX_PIECE_SYMBOLS, Math.max(MIN_PIECE_SYMBOLS, sent / 4));
+        int pieceSize =
+                sent == 0 ? RESTART_SYMBOLS : Math.min(MAX_PIECE_SYMBOLS, Math.max(MIN_PIECE_SYMBOLS, sent / 4));
         int count = Math.max(0, Math.min(pieceSize, maxSymbols - sent));
         List<CodedSymbol> symbols = sketch.next(count);
         return new Message.Symbols(topic, sent, symbols, sketch.symbolCount() >= maxSymbols);

@@ -2,6 +2,8 @@ package io.fluxgossip.protocol.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.protocol.sketch.DigestSketchReader;
+import io.fluxgossip.protocol.sketch.Sketch;
 import org.junit.jupiter.api.Test;
 
 /** A sketch is offered only while its symbols are smaller than the digest. */
@@ -26,5 +28,12 @@ class SketchOffersTest {
     void sketchIsLimitedToFourSymbolsPerOriginPlusTen() {
         assertThat(SketchOffers.maxSymbols(0)).isEqualTo(10);
         assertThat(SketchOffers.maxSymbols(100)).isEqualTo(410);
+    }
+
+    @Test
+    void sketchThatStartsAgainBeginsWithMoreSymbolsThanItsAnswerHad() {
+        DigestSketchReader restarted = new DigestSketchReader("t", new Sketch(), SketchOffers.maxSymbols(100));
+
+        assertThat(restarted.next(0).symbols()).hasSizeGreaterThan(2 * SketchOffers.FIRST_SYMBOLS);
     }
 }
