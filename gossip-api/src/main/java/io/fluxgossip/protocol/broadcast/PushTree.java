@@ -301,7 +301,6 @@ final class PushTree extends Strategy {
 
     @Override
     void onPrune(NodeId from) {
-
         lazyPeers.add(from);
         Optional.ofNullable(links.up(from))
                 .ifPresent(link -> link.pushes().abandonBacklog(topic.name(), context.nowMillis()));

@@ -11,6 +11,8 @@ import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A write counts as safe when these members hold it, so none may be overlooked. */
 class QuorumMembersTest {
@@ -61,6 +63,30 @@ class QuorumMembersTest {
 
         assertThat(members.unknownCount()).isZero();
         assertThat(members.hasKnownAll()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NO_SIZE, 10000", "COUNTED, 1000", "DIALLED, 10000"})
+    void newNodeStopsDiscoveringAfterTheTimeForItsEvidence(Evidence evidence, long millis) {
+        members.setFirst(false);
+        if (evidence != Evidence.NO_SIZE) {
+            List<MemberState> named = evidence == Evidence.DIALLED ? List.of(alive("c")) : List.of();
+            node.membership.onOwnStateDelivered(id("a"));
+            node.input(() -> node.membership.merge(id("a"), new PiggybackedUpdates(1, 4, named)));
+        }
+
+        assertThat(members.isDiscovering()).isTrue();
+        assertThat(members.discoveryEndMillis() - node.context.nowMillis()).isEqualTo(millis);
+        node.advance(millis);
+        node.input(() -> {});
+        assertThat(members.isDiscovering()).isFalse();
+    }
+
+    /** What a new node knows of a member that it has not met. */
+    private enum Evidence {
+        NO_SIZE,
+        COUNTED,
+        DIALLED
     }
 
     @Test
