@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket.manual;
 
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,8 @@ class EventsPageTest {
     private record Order(String item, int amount) {}
 
     private record Placed(String id, Version written) {}
+
+    private static final TopicSpec<String, Order> SAVED = TopicSpec.of("saved", Codec.utf8(), Codec.json(Order.class));
 
     private final Cluster cluster = new Cluster();
     private final GossipNode other = cluster.start("other");
@@ -107,6 +111,29 @@ class EventsPageTest {
                         == 5_001);
     }
 
+    @Test
+    void lastBatchIsWrittenBeforeTheNodeLeaves() {
+        Topic<String, Order> saved = other.topic(SAVED);
+        Flux<List<Order>> batches = orders(node)
+                .payloads()
+                .bufferTimeout(100, ofMinutes(10), /* fairBackpressure= */ true)
+                .publishOn(Schedulers.boundedElastic(), 1);
+        CompletableFuture<Void> handled =
+                batches.doOnNext(batch -> save(batch)).then().toFuture();
+        Mono<Void> shutdown = Mono.fromRunnable(node::completeStreams)
+                .then(Mono.fromFuture(handled).onErrorComplete())
+                .then(node.leave());
+        orders(node).publish(new Order("tea", 1)).block(Cluster.LIMIT);
+
+        shutdown.block(Cluster.LIMIT);
+
+        assertThat(saved.get("tea")).isEqualTo(new Order("tea", 1));
+    }
+
+    private void save(List<Order> batch) {
+        batch.forEach(order -> node.topic(SAVED).put(order.item(), order).block(Cluster.LIMIT));
+    }
+
     private void reportMissed(long count) {
         handled.add("missed " + count);
     }
@@ -141,19 +168,19 @@ class EventsPageTest {
 
     @Test
     @Tag("long")
-    void eventWhoseWriteNeverArrivesHoldsUpNeitherLaterEventsNorTheShutdown() {
+    void eventsWhoseWritesNeverArriveHoldUpNeitherLaterEventsNorTheShutdown() {
         Topic<String, Order> orders = node.topic(TopicSpec.of("by-id", Codec.utf8(), Codec.json(Order.class)));
         EventTopic<Placed> placed = node.topic(TopicSpec.events("placed", Codec.json(Placed.class)));
         Placed lost = new Placed("lost", new Version(1, new NodeId("crashed", 1)));
         receive(orders, placed);
 
         try (LogLines log = LogLines.ofAll()) {
-            placed.publish(lost).block(Cluster.LIMIT);
+            placed.publishAll(Flux.just(lost).repeat(99)).block(Cluster.LIMIT);
             send(orders, placed, "17", new Order("tea", 1));
-            Await.until("both events", () -> handled.size() == 2);
+            Await.until("all events", () -> handled.size() == 101);
             placed.publish(lost).then(node.leave()).block(Cluster.LIMIT);
 
-            assertThat(handled).containsExactly("absent", new Order("tea", 1));
+            assertThat(handled).hasSize(101).endsWith("absent", new Order("tea", 1));
             assertThat(log.errors()).isEmpty();
         }
     }
@@ -169,9 +196,10 @@ class EventsPageTest {
     private void receive(Topic<String, Order> orders, EventTopic<Placed> placed) {
         // docs begin
         placed.payloads()
-                .delayUntil(event ->
-                        orders.await(event.written()).timeout(ofSeconds(10), Mono.empty(), Schedulers.boundedElastic()))
-                .onErrorComplete(NodeClosedException.class)
+                .flatMapSequential(event -> orders.await(event.written())
+                        .timeout(ofSeconds(10), Mono.empty(), Schedulers.boundedElastic())
+                        .thenReturn(event)
+                        .onErrorComplete(NodeClosedException.class))
                 .subscribe(event -> handle(orders.get(event.id())));
         // docs end
     }

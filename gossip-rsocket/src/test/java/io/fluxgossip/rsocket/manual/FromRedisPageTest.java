@@ -41,8 +41,8 @@ class FromRedisPageTest {
 
         // docs begin
         void logOut(String id) {
-            revoked.put(id, "", Put.expiring(ofDays(1)))
-                    .then(sessions.remove(id))
+            sessions.remove(id)
+                    .then(revoked.put(id, "", Put.expiring(ofDays(1))))
                     .subscribe();
         }
 
@@ -80,6 +80,19 @@ class FromRedisPageTest {
         assertThat(List.of(first, second)).allMatch(instance -> instance.userOf("s-1") == null);
         cluster.advance(ofMinutes(31));
         assertThat(first.sessions.size()).isZero();
+    }
+
+    @Test
+    void logoutEndsASessionWhileTheRevokedIdsAreFull() {
+        Topic<String, String> full = cluster.node("n1")
+                .topic(TopicSpec.of("full", Codec.utf8(), Codec.utf8()).maxKeys(1));
+        full.put("s-0", "").block();
+        Instance instance = new Instance(first.sessions, full);
+        logIn("s-1");
+
+        instance.logOut("s-1");
+
+        assertThat(instance.userOf("s-1")).isNull();
     }
 
     @Test

@@ -314,7 +314,7 @@ class ReadingPagesTest extends PageExamples {
                 .block();
         // docs begin
         Topic<String, String> articles = node.topic(TopicSpec.of("articles", Codec.utf8(), Codec.utf8()));
-        node.ready().subscribe(null, null, this::acceptTraffic);
+        node.ready().subscribe(null, failure -> log.info("not ready: {}", failure.getMessage()), this::acceptTraffic);
         // docs end
         cluster.runUntil(() -> !applied.isEmpty());
         assertThat(articles.get("tea")).isEqualTo("green");

@@ -10,13 +10,17 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Runs the copies of docs/reference/streams.md and views.md. {@link DocsTest} checks that the pages show this code. */
 class StreamsPageTest extends PageExamples {
@@ -98,18 +102,25 @@ class StreamsPageTest extends PageExamples {
     }
 
     @Test
-    void lateClientGetsTheLastConfirmedStateAndAStalledOneHoldsUpNoOther() {
+    void lateClientGetsTheLastConfirmedStateAndABlockedOneHoldsUpNoOther() {
         Flux<Map<String, String>> shared =
                 flags.convergedView(Ack.holders()).states().replay(1).refCount();
         Flux<Map<String, String>> forOneClient =
-                shared.onBackpressureLatest(); // A stalled client must not hold up the others.
-        forOneClient.concatMap(state -> Mono.never(), 0).subscribe();
+                shared.onBackpressureLatest().publishOn(Schedulers.boundedElastic(), 1);
+        CompletableFuture<Boolean> released = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
+        forOneClient.subscribe(state -> released.join());
         for (int number = 1; number <= 5; number++) {
             flags.put("sale", "v" + number).block();
             pass(ofSeconds(1));
         }
         flags.put("sale", "unconfirmed").block();
+        List<Map<String, String>> states = new CopyOnWriteArrayList<>();
 
-        assertThat(elementsOf(forOneClient)).map(state -> state.get("sale")).containsExactly("v5", "unconfirmed");
+        forOneClient.subscribe(states::add);
+        pass(ofSeconds(1));
+
+        Await.until("two states", () -> states.size() == 2);
+        assertThat(states).map(state -> state.get("sale")).containsExactly("v5", "unconfirmed");
+        assertThat(released.complete(true)).isTrue();
     }
 }
