@@ -51,16 +51,17 @@ class NewNodesTest {
 
     /** Only the lookup of the second node is disturbed, so the first one connects to it meanwhile. */
     @ParameterizedTest
-    @CsvSource({"0, false", "1000, false", "300, true"})
-    void expectedMembersInANewRegionAreReadyWithAllKeys(int lookupMillis, boolean failsOnce) {
+    @CsvSource({"0, SEEDS", "1000, SEEDS", "300, NOTHING", "0, EMPTY_LIST"})
+    void expectedMembersInANewRegionAreReadyWithAllKeys(int lookupMillis, FirstResult first) {
         cluster.latency(earlier, NEW_NODES, Distances.FARTHEST);
         cluster.node("n1")
                 .topic(PRICES)
                 .putAll(Flux.range(0, 1_000).map(key -> Map.entry("k" + key, "v")))
                 .subscribe();
-        AtomicBoolean fails = new AtomicBoolean(failsOnce);
+        AtomicBoolean fails = new AtomicBoolean(first != FirstResult.SEEDS);
+        Mono<List<Address>> failed = first == FirstResult.EMPTY_LIST ? Mono.just(List.of()) : Mono.empty();
         Mono<List<Address>> disturbed = Mono.delay(ofMillis(lookupMillis), cluster.scheduler())
-                .flatMap(due -> fails.getAndSet(false) ? Mono.empty() : Mono.just(seeds));
+                .flatMap(due -> fails.getAndSet(false) ? failed : Mono.just(seeds));
         List<Integer> keysWhenReady = new ArrayList<>();
 
         for (GossipNode node : List.of(start("a", Mono.just(seeds)), start("z", disturbed))) {
@@ -72,6 +73,13 @@ class NewNodesTest {
         cluster.advance(ofSeconds(15));
 
         assertThat(keysWhenReady).containsExactly(1_000, 1_000);
+    }
+
+    /** What the first lookup of the seeds emits. */
+    private enum FirstResult {
+        SEEDS,
+        NOTHING,
+        EMPTY_LIST
     }
 
     private GossipNode start(String name, Mono<List<Address>> lookup) {

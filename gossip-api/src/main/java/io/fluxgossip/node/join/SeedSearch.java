@@ -354,9 +354,9 @@ public final class SeedSearch {
                 || (seed.failure instanceof ConnectionRefusedException refused && refused.reason() == Reason.SELF);
     }
 
-    /** Returns whether no lookup has succeeded yet, or a seed has neither answered nor failed. */
+    /** Returns whether no lookup has found a seed yet, or a seed has neither answered nor failed. */
     boolean hasUntriedSeeds() {
-        return !hasAddressList
+        return seeds.isEmpty()
                 || seeds.values().stream()
                         .anyMatch(seed -> seed.failure == null && !isSelf(seed) && memberAt(seed.address) == null);
     }
