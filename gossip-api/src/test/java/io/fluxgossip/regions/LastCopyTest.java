@@ -145,6 +145,45 @@ class LastCopyTest {
     }
 
     @Test
+    void deleteThatWasHandedOverWaitsForTheDisconnectedHolderToo() {
+        held.put("17", "open").block();
+        Stream.of("n1", "n2").forEach(name -> cluster.node(name).topic(ORDERS));
+        cluster.advance(ofSeconds(15));
+        GossipNode second = cluster.node("n2");
+        cluster.cut(List.of("n1", "n2"), List.of("n3"));
+
+        cluster.node("n1")
+                .topic(ORDERS)
+                .remove("17")
+                .then(cluster.node("n1").leave(ofSeconds(30)))
+                .then(second.leave(ofSeconds(30)))
+                .subscribe();
+        cluster.advance(ofSeconds(7));
+        cluster.heal();
+        cluster.runUntil(second::isDisposed);
+
+        assertThat(held.snapshot()).isEmpty();
+    }
+
+    /** The two dials and the transfer take so long that the job must not give up four round trips early. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void deleteOfADistantJobWaitsForMostOfTheTimeLimit(long seed) {
+        try (SimulatedCluster distant = SimulatedCluster.of(4, seed)) {
+            Topic<String, String> orders = distant.node("n3").topic(ORDERS);
+            orders.put("17", "open").block();
+            distant.latency(List.of("worker"), List.of("n1", "n2", "n3", "n4"), Distances.FARTHEST);
+            distant.advance(ofSeconds(15));
+            GossipNode job = distant.add("worker", Distances.through(distant.node("n1")));
+
+            Distances.timeOf(distant, job.topic(ORDERS).remove("17").then(job.leave(ofMillis(8_500))));
+            distant.advance(ofSeconds(3));
+
+            assertThat(orders.snapshot()).isEmpty();
+        }
+    }
+
+    @Test
     void singletonAndDeletedOwnedValueDoNotWaitForASuspectedHolder() {
         GossipNode node = cluster.node("n1");
         Stream.of(node, cluster.node("n3"))

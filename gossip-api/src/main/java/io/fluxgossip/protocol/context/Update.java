@@ -27,6 +27,11 @@ public record Update(
         return entry != null && entry.isShown() ? KeyChange.super.shownEntry() : null;
     }
 
+    /** Whether the key is left without a value. */
+    public boolean isDelete() {
+        return entry == null || entry.isTombstone();
+    }
+
     /** Whether the key has changed to the write with this version. */
     public boolean isOf(@Nullable Version version) {
         return entry != null && entry.version().equals(version);
