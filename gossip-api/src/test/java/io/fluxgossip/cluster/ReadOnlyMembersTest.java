@@ -10,6 +10,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -28,6 +29,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -158,6 +160,126 @@ class ReadOnlyMembersTest {
             }
             return new Messages(idle, sent.get() / 10.0 / copies.size());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void topicsWithDifferentWritersAddNoIdleMessages() {
+        Rights ownTopic = (name, topic) -> topic.equals("of-" + name) ? Rights.Access.WRITE : Rights.Access.READ;
+
+        assertThat(idleMessagesOfTenTopics(ownTopic)).isLessThan(1.05 * idleMessagesOfTenTopics(Rights.ALL));
+    }
+
+    private static double idleMessagesOfTenTopics(Rights rule) {
+        try (SimulatedCluster ten = SimulatedCluster.of(10, 1, node -> node.rights(rule))) {
+            IntStream.rangeClosed(1, 10)
+                    .forEach(number -> ten.topics(TopicSpec.of("of-n" + number, Codec.utf8(), Codec.utf8())));
+            ten.advance(ofSeconds(40));
+            return messagesDuring(ten, () -> ten.advance(ofSeconds(64)));
+        }
+    }
+
+    private static int messagesDuring(SimulatedCluster observed, Runnable work) {
+        AtomicInteger sent = new AtomicInteger();
+        Access.parts(observed, ClusterHooks.class).onMessage((from, to, message) -> sent.incrementAndGet());
+        work.run();
+        return sent.get();
+    }
+
+    @Test
+    @Tag("long")
+    void observersWithoutARuleAddFewMessages() {
+        List<Topic<String, String>> copies = grow(2, 38, FLAGS);
+        Runnable writes = () -> IntStream.range(0, 200).forEach(number -> {
+            copies.get(number % 2).put("k" + number, "on").block();
+            cluster.advance(ofMillis(25));
+        });
+        writes.run();
+        int without = messagesDuring(cluster, writes);
+        for (int number = 0; number < 3; number++) {
+            cluster.add("dashboard" + number, node -> node.observer().rights(Rights.ALL))
+                    .topic(FLAGS);
+        }
+        cluster.advance(ofSeconds(30));
+        writes.run();
+
+        assertThat(messagesDuring(cluster, writes)).isLessThan(3 * without / 2);
+    }
+
+    @Test
+    @Tag("slow")
+    void writersWhoseRulesListOnlyTheOthersPassEachOthersWritesOnAlongATree() {
+        AtomicInteger started = new AtomicInteger();
+        try (SimulatedCluster twelve = SimulatedCluster.of(
+                12, 1, node -> node.rights(Rights.readOnly(("n" + started.incrementAndGet())::equals)))) {
+            List<Topic<String, String>> copies = twelve.topics(FLAGS.dissemination(Dissemination.tree()));
+            twelve.advance(ofSeconds(30));
+
+            for (int number = 0; number < 24; number++) {
+                String key = "k" + number;
+                copies.get(number % 2).put(key, "on").block();
+                assertThat(twelve.runUntil(() -> copies.stream().allMatch(copy -> copy.containsKey(key))))
+                        .isLessThan(ofMillis(100));
+                twelve.advance(ofMillis(1_300));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void jobThatIsTheOnlyWriterHandsOverToEachReader() {
+        Rights onlyJobs = Rights.readOnly(name -> !name.startsWith("job"));
+        try (SimulatedCluster readers = SimulatedCluster.of(40, 1, node -> node.rights(onlyJobs))) {
+            List<Topic<String, String>> copies = readers.topics(FLAGS);
+            for (int number = 1; number <= 5; number++) {
+                String name = "job" + number;
+                readers.advance(ofSeconds(20));
+                Seeds seed = Seeds.fixed(readers.node("n" + number).address());
+                GossipNode job = readers.add(name, node -> node.seeds(seed));
+
+                readers.runUntil(
+                        job.topic(FLAGS).put(name, "done").then(job.leave()).toFuture()::isDone);
+
+                assertThat(copies).allMatch(copy -> copy.containsKey(name));
+            }
+        }
+    }
+
+    @Test
+    void writerWithoutARuleGetsItsAcknowledgementsAlthoughItAsksThroughReaders() {
+        Rights rule = Rights.readOnly(name -> !name.equals("writer"));
+        try (SimulatedCluster readers =
+                SimulatedCluster.of(16, 1, node -> node.rights(rule).maxLinks(2))) {
+            TopicSpec<String, String> spec = FLAGS.mode(Mode.async(ofSeconds(1)));
+            Topic<String, String> flags =
+                    readers.add("writer", node -> node.rights(Rights.ALL)).topic(spec);
+            List<Topic<String, String>> copies = readers.topics(spec);
+            readers.advance(ofMinutes(2));
+
+            CompletableFuture<?> held = flags.put("sale", "on", Put.heldBy(Ack.holders(), ofMinutes(1)))
+                    .toFuture();
+            readers.runUntil(held::isDone);
+
+            assertThat(held).isCompleted();
+            assertThat(copies).allMatch(copy -> copy.containsKey("sale"));
+        }
+    }
+
+    @Test
+    void restartedWriterIsStaleWhileReadersHoldWhatItHasLost() {
+        delayOfWrite(grow(2, 2, FLAGS), 0);
+        List.of("n1", "n2").forEach(cluster::crash);
+        Topic<String, String> again = cluster.restart(
+                        "n1",
+                        node -> node.seeds(Seeds.fixed(cluster.node("reader0").address())))
+                .topic(FLAGS);
+        List<Boolean> staleness = new ArrayList<>();
+
+        again.staleAfter(ofSeconds(30), Ack.holders()).subscribe(staleness::add);
+        cluster.advance(ofMinutes(3));
+
+        assertThat(cluster.node("reader0").topic(FLAGS).get("k0")).isEqualTo("on");
+        assertThat(staleness).containsExactly(true);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
@@ -39,11 +40,13 @@ import reactor.core.publisher.Mono;
 /**
  * One randomized run in which some members may only read. The writers write values, counters and events, before and
  * after each of a few changes of the cluster. The run checks when all members have them, and what was refused. Every
- * 20th seed has more than 32 members.
+ * 20th seed has more than 32 members, and every fourth pushes values along a tree in a small cluster.
  */
 public final class RightsStorm implements LongConsumer {
 
     private static final List<Mode> MODES = List.of(Mode.sync(), Mode.async(ofSeconds(1)));
+
+    private static final Duration GRAFT_AFTER = ofMillis(500);
 
     private enum Rules {
         EQUAL,
@@ -79,6 +82,7 @@ public final class RightsStorm implements LongConsumer {
         private final Rules rules;
         private final int size;
         private final int zones;
+        private final boolean usesTree;
         private final TopicSpec<String, String> values;
         private final MergingSpec<CounterTopic<String>> counters;
         private final EventSpec<String> events;
@@ -98,7 +102,10 @@ public final class RightsStorm implements LongConsumer {
             size = seed % 20 == 0 ? random.nextInt(34, 48) : random.nextInt(3, 10);
             zones = random.nextInt(5) == 0 ? 3 : 0;
             mode = oneOf(MODES);
-            values = TopicSpec.of("values", Codec.utf8(), Codec.utf8()).mode(mode);
+            usesTree = seed % 4 == 1;
+            values = TopicSpec.of("values", Codec.utf8(), Codec.utf8())
+                    .mode(mode)
+                    .dissemination(usesTree ? Dissemination.tree() : Dissemination.auto());
             counters = TopicSpec.counter("counters", Codec.utf8()).mode(mode);
             events = TopicSpec.events("events", Codec.utf8()).mode(mode).keep(ofMinutes(2));
             cluster = SimulatedCluster.of(1, seed);
@@ -190,7 +197,13 @@ public final class RightsStorm implements LongConsumer {
                     expectEnd(writer.leave(ofSeconds(10)));
                 }
                 case WRITER_CRASHES -> {
-                    expectEnd(start("writer").ready());
+                    // "A write survives its writer only if it has reached another member that may write", and so does
+                    // a switch of the mode.
+                    GossipNode successor = start("writer");
+                    expectEnd(successor
+                            .ready()
+                            .thenMany(successor.topic(values).modes())
+                            .any(mode::equals));
                     cluster.crash(writer.id().name());
                 }
                 case PARTITION, LOSS -> {
@@ -222,21 +235,28 @@ public final class RightsStorm implements LongConsumer {
                     && Objects.equals(node.topic(counters).get("sum"), (long) writes);
         }
 
+        /** One write may have to repair a tree after losses, and a small one after any step, as without rights. */
         private void expectPromptWrites() {
+            boolean mayGraft = usesTree ? !steps.isEmpty() : size > 32 && steps.contains(Step.LOSS);
             for (int left = 4; left > 0; left--) {
                 write(oneOf(named("writer")));
                 Duration delay = cluster.runUntil(() -> cluster.nodes().stream()
                         .allMatch(node -> holdsAll(node) && receivedBy(node).contains("k" + writes)));
-                assertThat(delay).as("%s: delay of write %d", this, writes).isLessThanOrEqualTo(allowedDelay());
+                Duration allowed = allowedDelay();
+                if (mayGraft && delay.compareTo(allowed) > 0) {
+                    allowed = allowed.plus(GRAFT_AFTER);
+                    mayGraft = false;
+                }
+                assertThat(delay).as("%s: delay of write %d", this, writes).isLessThanOrEqualTo(allowed);
                 cluster.advance(ofMillis(oneOf(List.of(10, 200, 3_000))));
             }
             received.values()
                     .forEach(payloads -> assertThat(payloads).as("%s", this).doesNotHaveDuplicates());
         }
 
-        /** While rules differ, a write may need the visit that a node makes in every 16th round. */
+        /** While rules differ, a write may need several exchanges. */
         private Duration allowedDelay() {
-            if (mode.pushes() && (rules.agree() || (size < 32 && zones == 0))) {
+            if (mode.pushes() && (rules.agree() || (size < 32 && zones == 0 && !usesTree))) {
                 return ofMillis(100);
             }
             return ofSeconds(rules.agree() ? 10 : 30);
@@ -272,7 +292,7 @@ public final class RightsStorm implements LongConsumer {
         @Override
         public String toString() {
             return named("writer").size() + " + " + named("reader").size() + " with " + rules + " in " + mode + " and "
-                    + zones + " zones after " + steps;
+                    + zones + " zones" + (usesTree ? " on a tree" : "") + " after " + steps;
         }
     }
 }

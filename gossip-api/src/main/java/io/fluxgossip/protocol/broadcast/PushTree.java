@@ -132,7 +132,7 @@ final class PushTree extends Strategy {
     }
 
     private void pushOrAnnounce(NodeId origin, long oldWatermark, int changes, RunSource source) {
-        if (isOnlyOffered(origin)) {
+        if (onlyOffers()) {
             if (offered.add(origin)) {
                 neighboursAndLeaves()
                         .forEach(peer -> targets.offer(peer, topic, origin, source.cursorFor(peer, oldWatermark)));
@@ -348,7 +348,7 @@ final class PushTree extends Strategy {
     /** Announces to the eager neighbours only, since the lazy ones were sent an announcement with each update. */
     @Override
     void announceTrailing(NodeId origin, NodeId from) {
-        List<NodeId> receivers = isOnlyOffered(origin) ? neighbours() : neighboursAndLeaves();
+        List<NodeId> receivers = onlyOffers() ? neighbours() : neighboursAndLeaves();
         List<NodeId> eager =
                 receivers.stream().filter(peer -> !lazyPeers.contains(peer)).toList();
         announceTo(eager, origin, from);
@@ -367,10 +367,13 @@ final class PushTree extends Strategy {
         prunedMillis.keySet().retainAll(lazyPeers);
     }
 
-    /** Whether this node takes itself for a reader, so that no peer is likely to accept the writes of an origin. */
-    private boolean isOnlyOffered(NodeId origin) {
+    /**
+     * Whether this node takes itself for a reader, so that no peer is likely to accept what it passes on. Its own writes
+     * end that, since they make it the parent of its neighbours.
+     */
+    private boolean onlyOffers() {
         return !topic.readers().isSelfLikelyWriter()
-                && !origin.equals(topic.writer())
+                && topic.replica().watermark(topic.writer()) == 0
                 && topic.switches().fetchesOffers();
     }
 

@@ -83,7 +83,7 @@ final class HolderVisits {
         List<Visits> due = new ArrayList<>();
         for (OpenTopic topic : topics) {
             Visits visits = byTopic.computeIfAbsent(topic.name(), name -> new Visits(topic));
-            if (regularPeer != null && isServedBy(regularPeer, topic)) {
+            if (regularPeer != null && isServedBy(regularPeer, visits)) {
                 visits.roundsWithoutHolder = 0;
             } else if (!topic.partners().isEmpty()) {
                 visits.roundsWithoutHolder++;
@@ -106,11 +106,15 @@ final class HolderVisits {
         return plan;
     }
 
-    /** Returns whether the regular exchange with a peer replaces the visit of a topic. */
-    private static boolean isServedBy(NodeId peer, OpenTopic topic) {
+    /**
+     * Returns whether the regular exchange with a peer replaces the visit of a topic. One with a reader suffices for
+     * repairs, since it reveals what to request from a writer.
+     */
+    private boolean isServedBy(NodeId peer, Visits visits) {
+        OpenTopic topic = visits.topic;
         return topic.hasTopology()
                 ? topic.partners().contains(peer)
-                : topic.holders().isExpectedToHold(peer) && topic.mayWrite(peer);
+                : topic.holders().isExpectedToHold(peer) && (topic.mayWrite(peer) || !isEager(visits));
     }
 
     private boolean hasRoom(SetMultimap<NodeId, OpenTopic> plan, NodeId peer) {

@@ -92,9 +92,9 @@ public final class Readers {
         return HashRings.neighbours(reader, withSelf, SOURCES).contains(self);
     }
 
-    /** Whether this node may write by its own rule, or by that of some peer. */
+    /** Whether this node may write by its own rule, or by that of some member. */
     public boolean isSelfLikelyWriter() {
-        return isSelfWriter || !accepting.isEmpty();
+        return isSelfWriter || accepting.stream().anyMatch(topic.recipients()::contains);
     }
 
     /** Whether writes are only offered to a peer. Own writes never are, so that a forbidden one is reported. */

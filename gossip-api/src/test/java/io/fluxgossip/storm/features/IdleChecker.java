@@ -119,7 +119,7 @@ final class IdleChecker {
                 topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
                         && world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
                         && world.members().stream().noneMatch(Instance::isHeapFull);
-        // Only the receiver knows its rights, so a reader offers such a write again "at growing intervals".
+        // If a reader holds a write that no writer has, "exchanges with them keep finding that difference".
         boolean doesReaderHoldMore = world.checkers.stream()
                 .anyMatch(checker -> checker instanceof FeedChecker feed && feed.doesReaderHoldMore());
         // "A full member behind full neighbours is sent a write only when it first meets a member that holds it."
