@@ -109,10 +109,12 @@ class LastCopyTest {
     }
 
     @Test
-    void suspectedHolderIsNotAwaitedForItsOwnWrites() {
+    void suspectedHolderIsNotAwaitedForItsOwnWritesAndDeletes() {
         cluster.node("n1").topic(ORDERS);
-        held.put("17", "paid").block();
+        held.put("17", "paid").then(held.put("18", "open")).block();
         cluster.advance(ofSeconds(15));
+        held.remove("18").block();
+        cluster.advance(ofSeconds(1));
         cluster.crash("n3");
         runUntilHolderIsSuspected();
 
