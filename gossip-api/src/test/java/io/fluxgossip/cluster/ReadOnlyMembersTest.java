@@ -266,6 +266,35 @@ class ReadOnlyMembersTest {
     }
 
     @Test
+    @Tag("long")
+    void readerThatHasWrittenDelaysNoWriteOfAWriter() {
+        List<Topic<String, String>> copies = grow(2, 38, FLAGS);
+        copies.subList(2, 6).forEach(copy -> copy.put("forbidden", "on").block());
+
+        for (int number = 0; number < 40; number++) {
+            cluster.advance(ofMillis(700));
+            assertThat(delayOfWrite(copies, number)).isLessThanOrEqualTo(ofMillis(100));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void observerThatMayWriteButHasNotLeavesWithoutDiallingTheReaders() {
+        Rights onlyAdmin = Rights.readOnly(name -> !name.equals("admin"));
+        try (SimulatedCluster readers = SimulatedCluster.of(60, 1, node -> node.rights(onlyAdmin))) {
+            readers.topics(FLAGS);
+            GossipNode admin = readers.add("admin", NodeSpec::observer);
+            admin.topic(FLAGS);
+            readers.advance(ofSeconds(90));
+            long before = readers.counts("admin").dials();
+
+            readers.runUntil(admin.leave().toFuture()::isDone);
+
+            assertThat(readers.counts("admin").dials() - before).isLessThan(10);
+        }
+    }
+
+    @Test
     void restartedWriterIsStaleWhileReadersHoldWhatItHasLost() {
         delayOfWrite(grow(2, 2, FLAGS), 0);
         List.of("n1", "n2").forEach(cluster::crash);

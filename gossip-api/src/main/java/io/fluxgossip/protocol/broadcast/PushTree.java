@@ -367,14 +367,9 @@ final class PushTree extends Strategy {
         prunedMillis.keySet().retainAll(lazyPeers);
     }
 
-    /**
-     * Whether this node takes itself for a reader, so that no peer is likely to accept what it passes on. Its own writes
-     * end that, since they make it the parent of its neighbours.
-     */
+    /** Whether this node takes itself for a reader, so that no peer is likely to accept what it passes on. */
     private boolean onlyOffers() {
-        return !topic.readers().isSelfLikelyWriter()
-                && topic.replica().watermark(topic.writer()) == 0
-                && topic.switches().fetchesOffers();
+        return !topic.readers().isSelfLikelyWriter() && topic.switches().fetchesOffers();
     }
 
     /** A reader without a rule of its own is no leaf: such readers accept the updates from each other. */

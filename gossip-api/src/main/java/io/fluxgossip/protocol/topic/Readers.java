@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * <p>A right is the opinion of each receiver, and the rule of this node need not name the node itself. So if that rule
  * does not let it write, it only assumes that it is a reader: it offers the writes of others instead of pushing them,
- * until a peer shows by a request that it accepts them.
+ * until it writes itself, or a peer shows by a request that it accepts them.
  */
 public final class Readers {
 
@@ -92,14 +92,18 @@ public final class Readers {
         return HashRings.neighbours(reader, withSelf, SOURCES).contains(self);
     }
 
-    /** Whether this node may write by its own rule, or by that of some member. */
+    /** Whether this node writes, or may write by its own rule or by that of some member. */
     public boolean isSelfLikelyWriter() {
-        return isSelfWriter || accepting.stream().anyMatch(topic.recipients()::contains);
+        return actsAsWriter() || accepting.stream().anyMatch(topic.recipients()::contains);
+    }
+
+    private boolean actsAsWriter() {
+        return isSelfWriter || topic.hasWritten();
     }
 
     /** Whether writes are only offered to a peer. Own writes never are, so that a forbidden one is reported. */
     public boolean mayBeRefusedBy(NodeId peer, NodeId origin) {
-        return !isSelfWriter
+        return !actsAsWriter()
                 && !accepting.contains(peer)
                 && !origin.life().equals(self)
                 && topic.switches().fetchesOffers();
