@@ -124,6 +124,20 @@ class NewNodesTest {
         assertThat(Distances.timeOf(cluster, held)).isLessThan(ofSeconds(1));
     }
 
+    @Test
+    void establishedNodeIsReadyWithoutWaitingForANewMemberThatHasLostPower() {
+        cluster.node("n5").topic(PRICES).put("tea", "2.50").block();
+        cluster.advance(ofSeconds(30));
+        cluster.latency(List.of("n2"), List.of("a"), Distances.FARTHEST);
+        cluster.add("a");
+        cluster.advance(ofMillis(200));
+        Access.parts(cluster, ClusterHooks.class).losePower("a");
+        Topic<String, String> prices = cluster.node("n2").topic(PRICES);
+
+        assertThat(Distances.timeOf(cluster, prices.ready())).isLessThan(ofMillis(500));
+        assertThat(prices.containsKey("tea")).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, -3_600, 3_600})
     void firstConvergedStateHasTheValuesOfAMemberThatIsNoSeed(int secondsAhead) {
