@@ -14,7 +14,6 @@ public enum Kind {
     FIRST_UPDATES("New processes"),
     /** Events, after a warm-up. */
     EVENTS("Events"),
-
     /** Additions to counters, after a warm-up. */
     COUNTERS("Counter's `add`"),
     /** Writes that return when all members hold them. A delay ends with that return. */
