@@ -10,8 +10,10 @@ import io.fluxgossip.protocol.store.StateSum;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +41,14 @@ final class DivergenceChecks {
         /** Further requests are dropped; the next comparison finds their writes again. */
         private static final int MAX_REQUESTS = 64;
 
+        /** Number of different results of checks that are remembered. */
+        private static final int MAX_DIFFERENCES = 8;
+
         /** The peer's last digest, until this node covers it and can check its sum; otherwise null. */
         private @Nullable ReportedState pending;
 
-        private int lastDifference;
-
-        /** The number of checks in a row that have found {@link #lastDifference}. */
-        private int occurrences;
+        /** How often each recent difference was found since the sums were last equal; the latest one comes last. */
+        private final Map<Integer, Integer> occurrences = new LinkedHashMap<>();
 
         /** The sketch of the peer's state while it is being received; otherwise null. */
         private @Nullable IncomingStateSketch sketch;
@@ -67,14 +70,20 @@ final class DivergenceChecks {
 
         /**
          * Records by how much the peer's checksum differs from the expected one, and returns whether to start a repair.
-         * Updates on their way give another difference each time, so only a repeated one is a divergence. Repairs start
-         * at its 2nd, 4th, 8th... occurrence in a row, which limits the cost of one that cannot be repaired.
+         * Updates on their way give another difference each time, so only a recurring one is a divergence. Repairs
+         * start at its 2nd, 4th, 8th... occurrence, which limits the cost of one that cannot be repaired.
          */
         boolean recordDifference(int difference) {
-            boolean isRepeated = difference != 0 && difference == lastDifference;
-            occurrences = isRepeated ? occurrences + 1 : 1;
-            lastDifference = difference;
-            return isRepeated && occurrences > 1 && Integer.bitCount(occurrences) == 1;
+            if (difference == 0) {
+                occurrences.clear();
+                return false;
+            }
+            int count = Objects.requireNonNullElse(occurrences.remove(difference), 0) + 1;
+            occurrences.put(difference, count);
+            if (occurrences.size() > MAX_DIFFERENCES) {
+                occurrences.remove(occurrences.keySet().iterator().next());
+            }
+            return count > 1 && Integer.bitCount(count) == 1;
         }
 
         /** Returns the sketch that still needs symbols; null if there is none. */
@@ -153,7 +162,7 @@ final class DivergenceChecks {
 
     /** Drops everything but the differences that were found, and returns whether there are any. */
     boolean onConnectionClosed() {
-        checks.values().removeIf(check -> check.lastDifference == 0);
+        checks.values().removeIf(check -> check.occurrences.isEmpty());
         for (Check check : checks.values()) {
             check.pending = null;
             check.sketch = null;

@@ -59,6 +59,18 @@ class DivergenceChecksTest {
     }
 
     @Test
+    void differenceIsRecognizedBetweenThoseOfUpdatesOnTheirWay() {
+        assertThat(IntStream.rangeClosed(1, 40).filter(round -> check.recordDifference(round % 4 == 0 ? -5 : round)))
+                .containsExactly(8, 16, 32);
+    }
+
+    @Test
+    void differenceIsForgottenAfterEightOthers() {
+        assertThat(IntStream.range(0, 40).filter(round -> check.recordDifference(1 + round % 9)))
+                .isEmpty();
+    }
+
+    @Test
     void equalChecksumResetsTheRepetitionCount() {
         check.recordDifference(5);
         assertThat(check.recordDifference(0)).isFalse();
