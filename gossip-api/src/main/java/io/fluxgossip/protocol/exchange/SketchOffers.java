@@ -57,8 +57,8 @@ final class SketchOffers {
      * Returns the further symbols of the last sketch that was begun. They start at the first symbol again if the digest
      * has changed since, and are empty if the request belongs to no such sketch.
      */
-    static DigestSketchReader resume(OpenTopic topic, DigestMemory memory, Message.SketchRequest request) {
-        SketchOffer begun = memory.takeOffer(topic.name());
+    static DigestSketchReader resume(OpenTopic topic, PeerSync sync, Message.SketchRequest request) {
+        SketchOffer begun = sync.digests().takeOffer(topic.name());
         if (begun == null || !begun.key().equals(request.key())) {
             return DigestSketchReader.empty(topic.name());
         }
@@ -67,7 +67,7 @@ final class SketchOffers {
         if (begun.digestHash() == digestHash(topic)) {
             sketch.next(Math.min(limit, request.from())); // skips the symbols that the peer has
         }
-        return new DigestSketchReader(topic.name(), sketch, limit);
+        return new DigestSketchReader(topic.name(), sketch, limit, sync.lastRoundTripMillis());
     }
 
     /** Returns the greatest length of a sketch over this many origins. */

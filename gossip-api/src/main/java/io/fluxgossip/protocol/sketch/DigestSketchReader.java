@@ -18,38 +18,44 @@ public final class DigestSketchReader implements PieceReader {
     private static final int MIN_PIECE_SYMBOLS = 4;
 
     /**
-     * Number of symbols in the first piece of a sketch that starts again. Those of the answer have not sufficed, and
-     * each further piece holds up all exchanges of the peer for a round trip.
+     * Number of symbols in the first piece of a sketch that starts again for a distant peer. Those of the answer have
+     * not sufficed, and each further piece holds up all exchanges of the peer for a round trip.
      */
     private static final int RESTART_SYMBOLS = 12;
+
+    /** Round trip from which a peer is distant. For a nearer one, a further piece costs less than spare symbols. */
+    private static final long DISTANT_MILLIS = 50;
 
     private static final int MAX_PIECE_SYMBOLS = 2_000;
 
     private final String topic;
     private final Sketch sketch;
     private final int maxSymbols;
+    private final int firstPieceSymbols;
 
     /**
      * Creates a reader that continues after the symbols that the sketch has already produced.
      *
      * @param maxSymbols total number of symbols after which the stream ends
+     * @param roundTripMillis the time that the peer has last taken to answer; 0 if it is unknown
      */
-    public DigestSketchReader(String topic, Sketch sketch, int maxSymbols) {
+    public DigestSketchReader(String topic, Sketch sketch, int maxSymbols, long roundTripMillis) {
         this.topic = topic;
         this.sketch = sketch;
         this.maxSymbols = maxSymbols;
+        this.firstPieceSymbols = roundTripMillis < DISTANT_MILLIS ? MIN_PIECE_SYMBOLS : RESTART_SYMBOLS;
     }
 
     /** Returns a reader that ends at once without symbols, so that the peer has to compare in another way. */
     public static DigestSketchReader empty(String topic) {
-        return new DigestSketchReader(topic, new Sketch(), 0);
+        return new DigestSketchReader(topic, new Sketch(), 0, 0);
     }
 
     @Override
     public Message.Symbols next(long nowMillis) {
         int sent = sketch.symbolCount();
         int pieceSize =
-                sent == 0 ? RESTART_SYMBOLS : Math.min(MAX_PIECE_SYMBOLS, Math.max(MIN_PIECE_SYMBOLS, sent / 4));
+                sent == 0 ? firstPieceSymbols : Math.min(MAX_PIECE_SYMBOLS, Math.max(MIN_PIECE_SYMBOLS, sent / 4));
         int count = Math.max(0, Math.min(pieceSize, maxSymbols - sent));
         List<CodedSymbol> symbols = sketch.next(count);
         return new Message.Symbols(topic, sent, symbols, sketch.symbolCount() >= maxSymbols);

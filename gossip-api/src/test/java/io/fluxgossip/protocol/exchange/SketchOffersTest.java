@@ -31,9 +31,15 @@ class SketchOffersTest {
     }
 
     @Test
-    void sketchThatStartsAgainBeginsWithMoreSymbolsThanItsAnswerHad() {
-        DigestSketchReader restarted = new DigestSketchReader("t", new Sketch(), SketchOffers.maxSymbols(100));
+    void sketchThatStartsAgainBeginsWithMoreSymbolsOnlyForADistantPeer() {
+        assertThat(firstSymbolsAfterRestart(600)).isGreaterThan(2 * SketchOffers.FIRST_SYMBOLS);
+        assertThat(firstSymbolsAfterRestart(2)).isLessThanOrEqualTo(SketchOffers.FIRST_SYMBOLS);
+    }
 
-        assertThat(restarted.next(0).symbols()).hasSizeGreaterThan(2 * SketchOffers.FIRST_SYMBOLS);
+    private static int firstSymbolsAfterRestart(long roundTripMillis) {
+        return new DigestSketchReader("t", new Sketch(), SketchOffers.maxSymbols(100), roundTripMillis)
+                .next(0)
+                .symbols()
+                .size();
     }
 }
