@@ -31,6 +31,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -73,7 +74,11 @@ class ReadOnlyMembersTest {
     }
 
     private double refusals() {
-        return meters.get(GossipMeter.REFUSED.meterName()).meters().stream()
+        return sumOf(GossipMeter.REFUSED);
+    }
+
+    private double sumOf(GossipMeter counter) {
+        return meters.get(counter.meterName()).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
     }
@@ -124,6 +129,40 @@ class ReadOnlyMembersTest {
         copies.get(2).put("forbidden", "on").block();
         cluster.runUntil(() -> refusals() > 0);
         assertThat(copies).filteredOn(copy -> copy.containsKey("forbidden")).hasSize(1);
+    }
+
+    @Test
+    void readerWithOverwrittenValuesIsNoDivergence() {
+        List<Topic<String, String>> copies = grow(3, 1, FLAGS.mode(Mode.async(ofSeconds(1))));
+        Random random = new Random(1);
+
+        for (int number = 0; number < 2_400; number++) {
+            copies.get(random.nextInt(3))
+                    .put("k" + random.nextInt(5), "v" + number)
+                    .block();
+            cluster.advance(ofMillis(50));
+        }
+
+        assertThat(sumOf(GossipMeter.DIVERGENCES)).isZero();
+    }
+
+    @Test
+    void readerRepairsADivergenceItself() {
+        List<Topic<String, String>> copies = grow(2, 1, FLAGS);
+        cluster.cut(List.of("n1", "n2"), List.of("reader0"));
+        cluster.latency(ofMillis(20)).loss(0.999_999);
+        copies.get(1).put("lost", "on").block();
+        cluster.advance(ofMillis(3));
+        cluster.loss(0);
+        copies.get(1).put("behind the gap", "on").block();
+        cluster.advance(ofMillis(30)); // the push has arrived, but not the request for the gap
+        cluster.crash("n2");
+        cluster.heal();
+
+        cluster.runUntil(() -> copies.get(2).containsKey("behind the gap"));
+
+        assertThat(copies.get(2).snapshot()).containsOnlyKeys("behind the gap");
+        assertThat(sumOf(GossipMeter.DIVERGENCES)).isPositive();
     }
 
     @ParameterizedTest
