@@ -52,7 +52,7 @@ final class Modes {
 
     /** Starts a topic in the mode to which the cluster was switched, or else in the mode of its configuration. */
     void onOpened(OpenTopic topic) {
-        topic.switchTo(clusterMode(topic).orElse(topic.config().mode()));
+        topic.mode().switchTo(clusterMode(topic).orElse(topic.config().mode()));
         pushScheduler.selectStrategy(topic);
         pushScheduler.invalidateRequiredPeers(topic);
         rounds.schedule(topic);
@@ -81,7 +81,7 @@ final class Modes {
             PendingWrite write = new PendingWrite(Bytes.utf8(topic.name()), text.apply(mode));
             writes.write(builtIn, List.of(write), new ArrayList<>(1));
         }
-        topic.setLocalSwitchMillis(scope == Scope.LOCAL ? context.nowMillis() : 0);
+        topic.mode().setLocalSwitchMillis(scope == Scope.LOCAL ? context.nowMillis() : 0);
         adopt(topic, mode);
     }
 
@@ -99,11 +99,12 @@ final class Modes {
     }
 
     private void adopt(OpenTopic topic, Mode mode) {
-        Mode previous = topic.mode();
+        Mode previous = topic.mode().current();
         if (!previous.equals(mode)) {
-            long previousWindowMillis = topic.windowMillis(true);
-            boolean keepsDissemination = topic.dissemination().equals(topic.disseminationIn(mode));
-            topic.switchTo(mode);
+            long previousWindowMillis = topic.mode().windowMillis(true);
+            boolean keepsDissemination =
+                    topic.mode().dissemination().equals(topic.mode().disseminationIn(mode));
+            topic.mode().switchTo(mode);
             if (!keepsDissemination) {
                 pushScheduler.selectStrategy(topic);
             }
@@ -111,7 +112,7 @@ final class Modes {
             pushScheduler.invalidateRequiredPeers(topic);
             pushScheduler.onModeSwitched(topic, previous, previousWindowMillis);
             context.add(new Effect.Switched(topic.name(), mode));
-            context.add(new Effect.WindowChanged(topic.name(), topic.windowMillis(true)));
+            context.add(new Effect.WindowChanged(topic.name(), topic.mode().windowMillis(true)));
         }
     }
 
@@ -120,7 +121,8 @@ final class Modes {
      * local switch.
      */
     private boolean isBeforeLocalSwitch(Entry entry, OpenTopic topic) {
-        return topic.localSwitchMillis() > 0
-                && context.wallMillis() - entry.writtenMillis() > context.nowMillis() - topic.localSwitchMillis();
+        return topic.mode().localSwitchMillis() > 0
+                && context.wallMillis() - entry.writtenMillis()
+                        > context.nowMillis() - topic.mode().localSwitchMillis();
     }
 }

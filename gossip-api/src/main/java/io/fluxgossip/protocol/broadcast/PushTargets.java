@@ -48,7 +48,7 @@ public final class PushTargets {
      * @param changes the number of new writes, for the count of writes that were superseded before their push
      */
     void schedulePush(NodeId peer, OpenTopic topic, NodeId origin, long cursor, int changes) {
-        schedule(peer, topic, origin, cursor, changes, topic.windowMillis(origin.equals(topic.writer())));
+        schedule(peer, topic, origin, cursor, changes, topic.mode().windowMillis(origin.equals(topic.writer())));
     }
 
     /** Works as {@link #schedulePush}, but without a window, since the writer has waited for that. */
@@ -127,24 +127,24 @@ public final class PushTargets {
     private void release(PeerLink link, OpenTopic topic) {
         link.pushes().release(topic.name());
         outbox.wake(link);
-        if (topic.mode() instanceof Mode.Adaptive && link.isUp()) {
-            topic.adaptiveWindow().recordAttempt(link.pushes().isReady());
-            topic.adaptiveWindow().scheduleAdjustment();
+        if (topic.mode().current() instanceof Mode.Adaptive && link.isUp()) {
+            topic.mode().adaptiveWindow().recordAttempt(link.pushes().isReady());
+            topic.mode().adaptiveWindow().scheduleAdjustment();
         }
     }
 
     /** Widens or narrows the window of an adaptive topic, depending on how often its connections were busy. */
     public void adaptWindow(OpenTopic topic) {
-        AdaptiveWindow window = topic.adaptiveWindow();
+        AdaptiveWindow window = topic.mode().adaptiveWindow();
         window.onTimer();
-        if (topic.mode() instanceof Mode.Adaptive adaptive) {
+        if (topic.mode().current() instanceof Mode.Adaptive adaptive) {
             long before = window.windowMillis();
             if (window.adjust(adaptive.worstLatency().toMillis())) {
                 context.count(window.windowMillis() > before ? Counter.WINDOWS_WIDENED : Counter.WINDOWS_NARROWED, 1);
                 context.add(new Effect.WindowChanged(topic.name(), window.windowMillis()));
             }
             if (window.windowMillis() > 0) {
-                topic.adaptiveWindow().scheduleAdjustment();
+                topic.mode().adaptiveWindow().scheduleAdjustment();
             }
         }
     }

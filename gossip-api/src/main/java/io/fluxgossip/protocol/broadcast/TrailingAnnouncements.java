@@ -76,7 +76,7 @@ final class TrailingAnnouncements {
     /** Returns the time without a push after which an origin is announced. A topic with a window tolerates delay. */
     private long delayMillis(OpenTopic topic) {
         return context.config().announceAfter().toMillis()
-                + DELAY_IN_WINDOWS * topic.mode().window().toMillis();
+                + DELAY_IN_WINDOWS * topic.mode().current().window().toMillis();
     }
 
     private Pending pendingOf(OpenTopic topic) {

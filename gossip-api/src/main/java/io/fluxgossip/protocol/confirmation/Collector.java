@@ -91,8 +91,8 @@ final class Collector {
     static long patienceMillis(OpenTopic topic) {
         return topic.mode().pushes()
                 ? PUSH_PATIENCE_MILLIS
-                        + PATIENCE_INTERVALS * topic.mode().window().toMillis()
-                : PATIENCE_INTERVALS * topic.intervalMillis();
+                        + PATIENCE_INTERVALS * topic.mode().current().window().toMillis()
+                : PATIENCE_INTERVALS * topic.mode().intervalMillis();
     }
 
     /** Returns the nodes for which a {@link MemberReceipts} has a bit. */

@@ -59,7 +59,7 @@ public final class LocalWriteWait implements Wait.Machine {
         this.topic = topic;
         this.version = version;
         startMillis = wait.now();
-        fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.windowMillis(true);
+        fetchMillis = startMillis + WRITER_PATIENCE_MILLIS + topic.open.mode().windowMillis(true);
     }
 
     /** Whether this node has made the write, has stored exactly that write, or has received it as an event. */

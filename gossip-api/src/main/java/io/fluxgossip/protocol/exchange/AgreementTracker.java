@@ -60,7 +60,8 @@ public final class AgreementTracker {
     private void scheduleRequest(OpenTopic topic) {
         AgreementState agreement = topic.agreement();
         if (!agreement.alarm().isArmed() && !agreement.isAgreed()) {
-            long pauseMillis = topic.intervalMillis() / (agreement.hasQueriedAllPeers() ? 1 : REQUESTS_PER_INTERVAL);
+            long pauseMillis =
+                    topic.mode().intervalMillis() / (agreement.hasQueriedAllPeers() ? 1 : REQUESTS_PER_INTERVAL);
             agreement.alarm().arm(Math.max(MIN_PAUSE_MILLIS, pauseMillis));
         }
     }
@@ -69,7 +70,7 @@ public final class AgreementTracker {
     public void onTimer(OpenTopic topic) {
         AgreementState agreement = topic.agreement();
         agreement.alarm().onFired();
-        boolean isQuiet = agreement.quietMillis() >= topic.intervalMillis() / QUIET_DIVISOR;
+        boolean isQuiet = agreement.quietMillis() >= topic.mode().intervalMillis() / QUIET_DIVISOR;
         if (!agreement.hasLocalSubscriber() || !isQuiet) {
             return;
         }

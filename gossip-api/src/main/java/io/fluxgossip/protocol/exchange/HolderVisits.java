@@ -132,8 +132,8 @@ final class HolderVisits {
         int choice = context.random().nextInt(Integer.MAX_VALUE);
         for (OpenTopic topic : withTopology) {
             List<NodeId> holders = topic.recipients().all();
-            boolean isBroken =
-                    topic.hasUnreachedMembers() || !topic.partners().stream().allMatch(isAnswering);
+            boolean isBroken = topic.mode().hasUnreachedMembers()
+                    || !topic.partners().stream().allMatch(isAnswering);
             boolean isDue = turn % (isBroken ? ROUNDS_PER_NEEDED_DETOUR : ROUNDS_PER_DETOUR) == 0;
             if (isDue && !holders.isEmpty() && hasRoom(plan, holders.get(choice % holders.size()))) {
                 plan.add(holders.get(choice % holders.size()), topic);
@@ -153,7 +153,7 @@ final class HolderVisits {
                         && (!topic.mode().pushes() || topic.agreement().hasAnySubscriber()))) {
             return true;
         }
-        return (topic.hasTopology() || !topic.arePushesEnough())
+        return (topic.hasTopology() || !topic.mode().arePushesEnough())
                 && (!topic.switches().mayPush() || !topic.partners().stream().allMatch(visits::isEqual));
     }
 

@@ -29,7 +29,7 @@ final class TopicsByInterval {
     /** Adds a topic to the group of its current interval, and removes it from its previous group. */
     void put(OpenTopic topic) {
         remove(topic);
-        Group group = groups.computeIfAbsent(topic.intervalMillis(), unknown -> new Group());
+        Group group = groups.computeIfAbsent(topic.mode().intervalMillis(), unknown -> new Group());
         group.add(topic);
         groupOfTopic.put(topic.name(), group);
     }

@@ -80,7 +80,7 @@ public final class Neighbours {
 
     /** Reports the unreachable members, with one name as an example, if their number has changed. */
     private void reportUnreached(Set<String> unreached) {
-        if (topic.setUnreachedCount(unreached.size())) {
+        if (topic.mode().setUnreachedCount(unreached.size())) {
             String example = unreached.isEmpty() ? "" : unreached.iterator().next();
             context.add(new Effect.Unreached(topic.name(), unreached.size(), example));
         }

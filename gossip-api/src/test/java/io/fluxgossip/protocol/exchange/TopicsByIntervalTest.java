@@ -65,14 +65,14 @@ class TopicsByIntervalTest {
             switch (random.nextInt(4)) {
                 case 0 -> topics.remove(topic);
                 case 1 -> {
-                    topic.switchTo(Mode.async(Duration.ofMillis(random.nextBoolean() ? SECOND : MINUTE)));
+                    topic.mode().switchTo(Mode.async(Duration.ofMillis(random.nextBoolean() ? SECOND : MINUTE)));
                     topics.put(topic);
                 }
                 default -> write(topic);
             }
             for (long interval : List.of(SECOND, MINUTE)) {
                 TopicsByInterval.Group group = topics.of(interval);
-                assertThat(group.all()).allMatch(placed -> placed.intervalMillis() == interval);
+                assertThat(group.all()).allMatch(placed -> placed.mode().intervalMillis() == interval);
                 assertThat(group.hash(Set.of())).isEqualTo(sum(List.copyOf(group.all())));
             }
         }
