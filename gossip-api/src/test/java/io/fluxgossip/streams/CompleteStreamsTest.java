@@ -190,4 +190,41 @@ class CompleteStreamsTest {
                             output -> assertThat(output.getNow("still open")).contains("late"));
         }
     }
+
+    @ParameterizedTest
+    @MethodSource("barriers")
+    void barrierFailsIfTheTopicWasNeverReady(Function<Topic<String, String>, Mono<?>> barrier) {
+        assertThat(callsOnUnreadyTopicsThatClose(barrier)).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void readyFailsAndViewsCompleteIfTheTopicWasNeverReady() {
+        assertThat(callsOnUnreadyTopicsThatClose(Topic::ready)).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(callsOnUnreadyTopicsThatClose(
+                        topic -> Flux.merge(topic.view().states(), topic.view().value("k"))
+                                .next()))
+                .allMatch(call -> call.isDone() && call.join() == null);
+    }
+
+    /** Makes a call before and after the closing of a node, and of a topic, each with and without an earlier call. */
+    private static List<CompletableFuture<?>> callsOnUnreadyTopicsThatClose(
+            Function<Topic<String, String>, Mono<?>> call) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(4, 1)) {
+            cluster.advance(ofSeconds(5));
+            cluster.loss(0.999_999);
+            List<Topic<String, String>> topics = cluster.topics(SPEC);
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            Stream.of(0, 2)
+                    .forEach(index -> calls.add(call.apply(topics.get(index)).toFuture()));
+            cluster.node("n1").close();
+            cluster.node("n2").close();
+            topics.subList(2, 4)
+                    .forEach(topic -> topic.leave().onErrorComplete().subscribe());
+            cluster.advance(ofSeconds(30));
+            topics.forEach(topic -> calls.add(call.apply(topic).toFuture()));
+            cluster.advance(ofSeconds(1));
+            assertThat(calls).allMatch(CompletableFuture::isDone);
+            return calls;
+        }
+    }
 }

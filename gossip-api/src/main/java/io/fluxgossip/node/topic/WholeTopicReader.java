@@ -124,7 +124,7 @@ final class WholeTopicReader<K, V> {
         return LocalView.of(
                         views,
                         this,
-                        rowsWhenReady(snapshots.flux()),
+                        rows(ready.thenReturn(snapshots.flux()).onErrorComplete()),
                         Mono.fromSupplier(snapshots::currentNumber),
                         codec::encodeKey)
                 .withKeySources(keyViews::sourceOf);
@@ -132,20 +132,23 @@ final class WholeTopicReader<K, V> {
 
     /**
      * See {@link ReadableTopic#convergedView}. Subscribers of equal views share one computation, so each new one has a
-     * state confirmed for itself, and begins with that state or a later one.
+     * state confirmed for itself, and begins with that state or a later one. Unlike {@link #view}, it fails if the
+     * topic is closed before it was ready.
      */
     View<K, V> convergedView(Ack ack) {
         Mono<Long> minFirstNumber = ready.then(convergedStates.flux(ack).next()).map(EncodedSnapshot::number);
         return LocalView.of(
-                views, List.of(this, ack), rowsWhenReady(convergedStates.flux(ack)), minFirstNumber, codec::encodeKey);
+                views,
+                List.of(this, ack),
+                rows(ready.thenReturn(convergedStates.flux(ack))),
+                minFirstNumber,
+                codec::encodeKey);
     }
 
-    /** Decodes states from the time when the topic is ready. Completes empty if the topic is closed before. */
-    private Flux<NumberedState<Rows<K, V>>> rowsWhenReady(Flux<EncodedSnapshot> states) {
-        return ready.thenReturn(states)
-                .onErrorComplete()
-                .flatMapMany(
-                        source -> decode(source, (snapshot, rows) -> new NumberedState<>(snapshot.number(), rows)));
+    /** Decodes the states of a source that is emitted when the topic is ready. */
+    private Flux<NumberedState<Rows<K, V>>> rows(Mono<Flux<EncodedSnapshot>> states) {
+        return states.flatMapMany(
+                source -> decode(source, (snapshot, rows) -> new NumberedState<>(snapshot.number(), rows)));
     }
 
     /** Decodes states for each subscriber separately, so that no two share an object. */
