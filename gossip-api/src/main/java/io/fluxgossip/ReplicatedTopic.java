@@ -99,7 +99,8 @@ public interface ReplicatedTopic {
      * prices.switchTo(Mode.sync(ofMillis(100)), Scope.CLUSTER).subscribe();
      * }</pre>
      * @return emits the previous mode. Fails with an {@link IllegalArgumentException}, and changes nothing, if the mode
-     *     is for the whole cluster and contains a topology that is code and has no name
+     *     is for the whole cluster and contains a topology that is code and has no name. Fails with a
+     *     {@link io.fluxgossip.model.WriteRefusedException} if 10,000 other topics have been switched for the cluster
      */
     Mono<Mode> switchTo(Mode mode, Scope scope);
 

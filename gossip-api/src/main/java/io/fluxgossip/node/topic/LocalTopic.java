@@ -15,6 +15,7 @@ import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.TopicInfo;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.codec.ForeignEntries;
 import io.fluxgossip.node.health.RefusedWrites;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -306,12 +308,17 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     /** Runs an input of the core that changes the mode, and emits the previous mode. */
     private Mono<Mode> changeMode(LongFunction<List<Effect>> input) {
-        Callable<Mode> change = () -> {
+        Callable<Mono<Mode>> change = () -> {
             Mode previous = core.mode(name());
-            loop.perform(input.apply(loop.now()));
-            return previous;
+            try {
+                loop.perform(input.apply(loop.now()));
+                return Mono.just(previous);
+            } catch (WriteRefusedException refused) {
+                // The built-in topic is full. A thrown refusal would be counted against the limits of this topic.
+                return Mono.error(refused);
+            }
         };
-        return topicWriter.call(change, 1);
+        return topicWriter.call(change, 1).flatMap(Function.identity());
     }
 
     // Notifications from the node, and values for meters
