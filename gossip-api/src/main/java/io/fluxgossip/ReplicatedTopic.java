@@ -18,7 +18,10 @@ public interface ReplicatedTopic {
     /** Returns the number of keys with a value on this node, or of the events that it keeps. */
     int size();
 
-    /** Completes when this node holds what the other members held when it opened the topic. */
+    /**
+     * Completes when this node holds what the other members held when it opened the topic, and the topic has the mode
+     * to which the cluster was switched.
+     */
     Mono<Void> ready();
 
     /**

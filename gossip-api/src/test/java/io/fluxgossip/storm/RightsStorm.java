@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -165,6 +166,15 @@ public final class RightsStorm implements LongConsumer {
             return node;
         }
 
+        private void join(String role) {
+            GossipNode node = start(role);
+            expectEnd(Flux.just(node.topic(values), node.topic(counters), node.topic(events))
+                    .flatMap(topic -> topic.ready().then(Mono.fromSupplier(topic::mode)))
+                    .doOnNext(atReady ->
+                            assertThat(atReady).as("mode of a ready topic").isEqualTo(mode))
+                    .then());
+        }
+
         private List<String> receivedBy(GossipNode node) {
             return received.computeIfAbsent(node, absent -> new ArrayList<>());
         }
@@ -185,25 +195,20 @@ public final class RightsStorm implements LongConsumer {
                             .forEach(
                                     topic -> topic.switchTo(mode, Scope.CLUSTER).block());
                 }
-                case READER_JOINS -> expectEnd(start("reader").ready());
+                case READER_JOINS -> join("reader");
                 case READER_LEAVES -> {
-                    expectEnd(start("reader").ready());
+                    join("reader");
                     write(writer);
                     expectEnd(oneOf(named("reader")).leave());
                 }
                 case WRITER_IS_REPLACED -> {
-                    expectEnd(start("writer").ready());
+                    join("writer");
                     write(writer);
                     expectEnd(writer.leave(ofSeconds(10)));
                 }
                 case WRITER_CRASHES -> {
-                    // "A write survives its writer only if it has reached another member that may write", and so does
-                    // a switch of the mode.
-                    GossipNode successor = start("writer");
-                    expectEnd(successor
-                            .ready()
-                            .thenMany(successor.topic(values).modes())
-                            .any(mode::equals));
+                    // "A write survives its writer only if it has reached another member that may write".
+                    join("writer");
                     cluster.crash(writer.id().name());
                 }
                 case PARTITION, LOSS -> {

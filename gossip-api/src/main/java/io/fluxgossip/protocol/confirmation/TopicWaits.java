@@ -61,6 +61,11 @@ final class TopicWaits {
         open.onNextChange(check::runSoon);
     }
 
+    /** Runs the tasks that await a change, although the replica has not changed. */
+    void wakeWaiting() {
+        check.runSoon();
+    }
+
     /** Runs a task once, when this node holds a write or its watermark has passed it. */
     void awaitArrival(Version version, Runnable task) {
         onArrival
