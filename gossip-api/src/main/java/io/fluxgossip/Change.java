@@ -31,8 +31,8 @@ public sealed interface Change<K, V> {
      * @param previous the value that this subscriber saw last, or that {@link Watch#updatesOnly} has left out; null if
      *     there was none or it could not be read
      * @param version when and where it was written; {@code version().origin()} names the node
-     * @param concurrent whether the writer did not know of {@code previous}, so that this earlier write is lost: see
-     *     {@link Topic#conflicts}
+     * @param concurrent true if the writer did not know of {@code previous}, so that this earlier write is lost. It can
+     *     be false for a lost write too: see {@link Topic#conflicts}
      */
     record Put<K, V>(K key, V value, @Nullable V previous, Version version, boolean concurrent)
             implements Change<K, V> {

@@ -192,8 +192,10 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
     Mono<Version> remove(K key, Version expected);
 
     /**
-     * Emits each change that replaced a concurrent write: two nodes wrote the key without having received the write of
-     * the other, and the earlier write is lost. Only replaced values that this subscriber has seen count.
+     * Emits values that have replaced a concurrent write: two nodes wrote the key without having received the write of
+     * the other, and the earlier write is lost. The stream is a hint, and no complete list. A lost value is not
+     * reported if this subscriber has not seen it, if a delete has won, or if the winning side has written the key more
+     * than once since. To keep all concurrent values, use {@linkplain TopicSpec#siblings siblings}.
      */
     default Flux<Change.Put<K, V>> conflicts() {
         return changes().<Change.Put<K, V>>ofType(putType()).filter(Change.Put::concurrent);
