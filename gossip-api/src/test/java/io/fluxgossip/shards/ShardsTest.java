@@ -620,4 +620,20 @@ class ShardsTest {
             assertThat(forgetful.node("n3").runningWork()).containsEntry("job", 1);
         }
     }
+
+    @Test
+    void onlyCandidateSaysThatAnotherTopicKeepsItFromBecomingReady() {
+        cluster.node("n2").topic(SPEC).putAll(Map.of("a", "1", "b", "2")).block();
+        cluster.advance(ofSeconds(5));
+        GossipNode node = cluster.node("n1");
+        node.topic(SPEC.maxKeys(1));
+
+        runSingleton(node, 1);
+        cluster.advance(ofSeconds(70));
+
+        assertThat(holders()).isEmpty();
+        assertThat(node.currentHealth().reasons())
+                .contains("work 'job' has not run for a minute: this node or the view of its rows is not ready")
+                .anyMatch(reason -> reason.contains("'" + SPEC.name() + "'") && reason.contains("maxKeys"));
+    }
 }
