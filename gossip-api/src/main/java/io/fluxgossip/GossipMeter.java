@@ -61,7 +61,7 @@ public enum GossipMeter {
             "flux.gossip.divergences",
             "comparisons",
             Type.COUNTER,
-            "Comparisons with a peer that held something else than its digest said."),
+            "Repairs that brought writes which no exchange would have found, as after a crash in a transfer."),
     RUNS_REFUSED(
             "flux.gossip.runs.refused", "runs", Type.COUNTER, "Segments of entries from peers that a limit cut short."),
     HISTORIES_BEGUN(
@@ -177,8 +177,8 @@ public enum GossipMeter {
             "milliseconds",
             Type.GAUGE,
             "How far the clock of this node is ahead of the other members, or behind them if negative; 0 if the"
-                    + " difference is small. While it is not 0, writes of this node are dated by the clocks of the other "
-                    + "members."),
+                    + " difference is small. While it is not 0, writes of this node are dated by the clocks of the"
+                    + " other members."),
     JOURNAL_BYTES(
             "flux.gossip.journal.bytes",
             "bytes",

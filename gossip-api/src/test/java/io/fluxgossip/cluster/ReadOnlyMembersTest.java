@@ -24,7 +24,9 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Topology;
+import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -133,6 +135,8 @@ class ReadOnlyMembersTest {
 
     @Test
     void readerWithOverwrittenValuesIsNoDivergence() {
+        MessageTally tally = new MessageTally(message -> 1);
+        Access.parts(cluster, ClusterHooks.class).onMessage(tally);
         List<Topic<String, String>> copies = grow(3, 1, FLAGS.mode(Mode.async(ofSeconds(1))));
         Random random = new Random(1);
 
@@ -143,7 +147,7 @@ class ReadOnlyMembersTest {
             cluster.advance(ofMillis(50));
         }
 
-        assertThat(sumOf(GossipMeter.DIVERGENCES)).isZero();
+        assertThat(tally.messages(Message.StateSketchRequest.class)).isZero();
     }
 
     @Test

@@ -7,10 +7,11 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
-import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,6 +92,13 @@ class FullTopicTest {
     }
 
     private void refuseAllBut100Of(int keys, Reconciliation reconciliation) {
+        List<Message.Piece> pieces = new ArrayList<>();
+        simulation.observe(new Observer() {
+            @Override
+            public void streamed(NodeView at, NodeId from, Message.Piece piece) {
+                pieces.add(piece);
+            }
+        });
         Mode async = Mode.async(Duration.ofSeconds(1));
         SimulatedNode writer = simulation.start("writer", topic(100_000, async).withReconciliation(reconciliation));
         simulation.start("small", topic(100, async).withReconciliation(reconciliation));
@@ -100,9 +108,7 @@ class FullTopicTest {
         simulation.advance(Duration.ofSeconds(10));
         writer.put(TOPIC, "k0", "later than what was refused");
         simulation.advance(Duration.ofSeconds(10));
-        assertThat(simulation.living())
-                .allSatisfy(node -> assertThat(node.core().counters().get(Counter.DIVERGENCES))
-                        .isZero());
+        assertThat(pieces).noneMatch(Message.StateSymbols.class::isInstance);
     }
 
     private static final class Traffic implements Observer {

@@ -29,7 +29,7 @@ public enum Counter {
     TOMBSTONES_PURGED,
     /** Entries dropped because other members had deleted them and purged the tombstones. */
     ENTRIES_PURGED,
-    /** Repairs begun because a peer's entries differed from what its digest implies. */
+    /** Messages of repairs that brought writes which the digests had hidden. */
     DIVERGENCES,
     /** Received segments of which entries were refused. */
     RUNS_REFUSED,

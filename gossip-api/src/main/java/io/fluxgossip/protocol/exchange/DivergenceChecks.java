@@ -59,6 +59,9 @@ final class DivergenceChecks {
         /** Requests for single writes, which wait until no other exchange with the peer is in progress. */
         private final Deque<DigestRequest.Writes> requests = new ArrayDeque<>();
 
+        /** The key of the last request that a waiting call has made, and not a repair. */
+        private @Nullable SketchKey keyOfCall;
+
         @Nullable
         ReportedState pending() {
             return pending;
@@ -97,6 +100,10 @@ final class DivergenceChecks {
             sketchedDigest = peerDigest;
         }
 
+        boolean hasSketched() {
+            return !sketchedDigest.isEmpty();
+        }
+
         Digest sketchedDigest() {
             return sketchedDigest;
         }
@@ -113,6 +120,15 @@ final class DivergenceChecks {
                 requests.add(new DigestRequest.Writes(topic, key, batch(wantedList, from), batch(offered, from)));
                 queuedRequests++;
             }
+        }
+
+        void queueForCall(String topic, SketchKey key, List<HashedVersion> wanted) {
+            keyOfCall = key;
+            queueRequests(topic, key, wanted, List.of());
+        }
+
+        boolean isOfRepair(DigestRequest.Writes request) {
+            return !request.key().equals(keyOfCall);
         }
 
         private static List<HashedVersion> batch(List<HashedVersion> all, int from) {

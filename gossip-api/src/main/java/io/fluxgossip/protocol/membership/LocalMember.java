@@ -66,13 +66,14 @@ final class LocalMember {
      * Sets the status to {@code LEFT}. Returns whether peers must be notified: false if this node has left already, or
      * has never joined.
      */
-    boolean leave() {
+    boolean leave(boolean isHandedOver) {
         leaving = true;
         MemberState current = memberState;
         if (current == null || current.state() == MemberStatus.LEFT) {
             return false;
         }
-        change(current.as(MemberStatus.LEFT, current.member()));
+        MemberState last = isHandedOver || current.isJoining() ? current : current.in(Phase.JOINED);
+        change(last.as(MemberStatus.LEFT, last.member()));
         return true;
     }
 

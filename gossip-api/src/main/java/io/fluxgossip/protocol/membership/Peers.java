@@ -3,12 +3,14 @@ package io.fluxgossip.protocol.membership;
 import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.message.MemberState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,7 @@ public final class Peers {
 
     private @Nullable Peers withoutObservers;
     private List<NodeId> observers = List.of();
-    private Predicate<NodeId> hasLeft = node -> false;
+    private Function<NodeId, Optional<MemberState>> leaveOf = node -> Optional.empty();
 
     public Peers(NodeId self) {
         this.self = self;
@@ -135,19 +137,26 @@ public final class Peers {
         return node.equals(self) || contains(node);
     }
 
-    /** Sets the test whether a node is known to have left, as opposed to having failed. */
-    void setLeaveTest(Predicate<NodeId> test) {
-        hasLeft = test;
+    /** Sets the lookup of the state by which a node has announced that it has left, as opposed to having failed. */
+    void setLeaveLookup(Function<NodeId, Optional<MemberState>> lookup) {
+        leaveOf = lookup;
     }
 
     public boolean hasLeft(NodeId node) {
-        return hasLeft.test(node);
+        return leaveOf.apply(node).isPresent();
+    }
+
+    /** Whether a node has left after a complete handover. */
+    public boolean hasHandedOver(NodeId node) {
+        return leaveOf.apply(node)
+                .filter(state -> state.phase() != MemberState.Phase.JOINED)
+                .isPresent();
     }
 
     /** Whether a run of a node cannot return: it has left, or a later run is present, which may be this node. */
     public boolean hasEnded(NodeId node) {
         int next = Math.abs(Collections.binarySearch(all, node) + 1);
-        return hasLeft.test(node) || isLaterRun(self, node) || (next < all.size() && isLaterRun(all.get(next), node));
+        return hasLeft(node) || isLaterRun(self, node) || (next < all.size() && isLaterRun(all.get(next), node));
     }
 
     private static boolean isLaterRun(NodeId node, NodeId other) {

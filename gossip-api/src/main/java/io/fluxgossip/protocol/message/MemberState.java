@@ -40,7 +40,7 @@ public record MemberState(
 
     /** The stage of a member's lifecycle, as the member itself announces it. */
     public enum Phase {
-        /** The member belongs to the cluster, and is not leaving. */
+        /** The member belongs to the cluster, and is not leaving. One that has left in it has not handed over. */
         JOINED,
         /** The member has not found a cluster yet, so its entries are no evidence of what the cluster holds. */
         JOINING,

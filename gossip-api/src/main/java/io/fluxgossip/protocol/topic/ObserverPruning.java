@@ -4,11 +4,13 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.SparseSet;
 import io.fluxgossip.protocol.context.Update;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One member may only be behind. So when a digest lacks writes of another node, all connected holders are compared
  * twice, and the history is cut back only as far as all of them lack it. The first comparison fetches the writes that
  * may have superseded those. If some holders are not connected, the others first get 30 s to fetch the writes from
- * them. Writes that a member's digest covers are removed when a repair finds that it lacks them.
+ * them. Writes that a member's digest covers are removed when repairs with all connected writers find that
+ * they lack them.
  */
 public final class ObserverPruning {
 
@@ -42,6 +45,12 @@ public final class ObserverPruning {
 
     /** The origins that each digest in a row has lacked, with the time of the first of these digests. */
     private final Map<NodeId, Long> lackedSinceMillis = new HashMap<>();
+
+    /** The writes that repairs have not found on members whose digests cover them. */
+    private final Set<Version> lackedWrites = new SparseSet<>();
+
+    /** The members that have confirmed the lack of {@link #lackedWrites}, or that cannot be compared. */
+    private final Set<NodeId> witnesses = new SparseSet<>();
 
     ObserverPruning(CoreContext context, OpenTopic topic) {
         this.context = context;
@@ -138,13 +147,49 @@ public final class ObserverPruning {
         return writer.equals(context.self()) || (topic.recipients().contains(writer) && !holders.contains(writer));
     }
 
-    /** Removes a write that a member lacks, if its digest covers it. Returns false for a write of this node. */
-    public boolean discard(Version version, Digest theirs) {
-        boolean isForeign = !version.origin().life().equals(context.self());
-        if (isForeign && theirs.covers(version)) {
-            report(topic.replica().discard(version).stream().toList());
+    /**
+     * Records the covered writes that a repair has not found on a member, and returns the members to compare with next.
+     * The first finding confirms nothing: that member may have lost the writes, or just have overwritten their keys.
+     */
+    public List<NodeId> onLacked(NodeId member, Set<Version> lacked, List<NodeId> writers) {
+        if (holdsLackedWrite()) {
+            lackedWrites.retainAll(lacked);
+            onNoObjection(member, writers);
+            return List.of();
         }
-        return isForeign;
+        witnesses.clear();
+        lackedWrites.clear();
+        lacked.stream().filter(topic.replica()::containsVersion).forEach(lackedWrites::add);
+        return lackedWrites.isEmpty() ? List.of() : writers;
+    }
+
+    /** Records a member that has not shown the lacked writes, and removes them if it was the last of the writers. */
+    public void onNoObjection(NodeId member, List<NodeId> writers) {
+        if (lackedWrites.isEmpty()) {
+            return;
+        }
+        witnesses.add(member);
+        if (witnesses.containsAll(writers)) {
+            lackedWrites.forEach(
+                    version -> report(topic.replica().discard(version).stream().toList()));
+            lackedWrites.clear();
+        }
+    }
+
+    /** Records that a member holds what this node expects of it. */
+    public void onSameState(NodeId member) {
+        if (!lackedWrites.isEmpty() && topic.mayWrite(member)) {
+            lackedWrites.clear();
+        }
+    }
+
+    /** Whether a member has yet to show whether it lacks the same writes as another one. */
+    public boolean needsSketchOf(NodeId member) {
+        return holdsLackedWrite() && !witnesses.contains(member);
+    }
+
+    private boolean holdsLackedWrite() {
+        return lackedWrites.stream().anyMatch(topic.replica()::containsVersion);
     }
 
     private void report(List<Update> updates) {

@@ -163,7 +163,7 @@ class MemberGossipTest {
         drainUpdates();
         long before = updatesFor("a").fingerprint();
         node.contacted.clear();
-        node.input(node.membership::leave);
+        node.input(() -> node.membership.leave(/* isHandedOver= */ true));
         assertThat(node.contacted).hasSize(3);
         assertThat(node.membership.isLeaving()).isTrue();
         for (int i = 0; i < 100; i++) {
@@ -171,7 +171,7 @@ class MemberGossipTest {
         }
         assertThat(updatesFor("a").fingerprint()).isEqualTo(before - MemberTable.hash(MembershipFixture.alive("self")));
         node.contacted.clear();
-        node.input(node.membership::leave);
+        node.input(() -> node.membership.leave(/* isHandedOver= */ true));
         assertThat(node.contacted).as("once").isEmpty();
     }
 
