@@ -96,8 +96,10 @@ public final class History {
         return entries.size() == 0 && dormantTombstones.size() == 0;
     }
 
-    boolean showsAnyValue() {
-        for (int position = entries.positionAfter(0); position != Timeline.NONE; position = entries.next(position)) {
+    public boolean showsValueAfter(long timestamp) {
+        for (int position = entries.positionAfter(timestamp);
+                position != Timeline.NONE;
+                position = entries.next(position)) {
             if (entries.get(position).isShown()) {
                 return true;
             }
