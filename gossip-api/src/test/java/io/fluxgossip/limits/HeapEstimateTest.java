@@ -18,7 +18,6 @@ import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.node.event.TopicDelegate;
 import io.fluxgossip.node.topic.LocalTopic;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +25,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +33,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * The heap budget counts within 20 % of the heap that each kind of topic really takes, with and without a subscriber.
- * Each collector is measured in a process of its own.
+ * For events it is an upper bound, since packed ones take less. Each collector is measured in a process of its own.
  */
 @Tag("long")
 class HeapEstimateTest {
@@ -71,7 +68,8 @@ class HeapEstimateTest {
                 .hasSize(23)
                 .allSatisfy(line -> assertThat(Integer.parseInt(line.split(" ", -1)[1]))
                         .as(line)
-                        .isBetween(80, 120));
+                        .isBetween(
+                                line.endsWith("events") ? 100 : 80, line.endsWith("events") ? Integer.MAX_VALUE : 120));
     }
 
     public static void main(String[] arguments) {
@@ -130,7 +128,7 @@ class HeapEstimateTest {
         }
         try (GossipNode node = TestNodes.start(Schedulers.boundedElastic())) {
             T topic = open.apply(node);
-            LongSupplier heap = count < WARM_UP_VALUES ? HeapEstimateTest::usedHeap : HeapEstimateTest::liveBytes;
+            LongSupplier heap = count < WARM_UP_VALUES ? LiveHeap::used : LiveHeap::bytes;
             long before = heap.getAsLong();
             IntStream.range(0, count).forEach(i -> write.apply(topic, i).block());
             LocalTopic<?, ?> local =
@@ -147,29 +145,5 @@ class HeapEstimateTest {
                         label + 100 * estimate / (heap.getAsLong() - before) + " % " + kind + ", subscribed");
             }
         }
-    }
-
-    /**
-     * Returns the size of all live objects. The used heap is too coarse for small ones, since ZGC counts whole pages.
-     */
-    private static long liveBytes() {
-        try {
-            Object histogram = ManagementFactory.getPlatformMBeanServer()
-                    .invoke(
-                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                            "gcClassHistogram",
-                            new Object[] {null},
-                            new String[] {String[].class.getName()});
-            String total = histogram.toString().strip();
-            return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
-        } catch (JMException unavailable) {
-            throw new IllegalStateException(unavailable);
-        }
-    }
-
-    private static long usedHeap() {
-        System.gc();
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

@@ -8,10 +8,13 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Member;
 import io.fluxgossip.To;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Scope;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,13 +64,20 @@ public final class EventStorm implements LongConsumer {
 
     @Override
     public void accept(long seed) {
+        run(seed, seed % 3 == 0 ? Integer.MAX_VALUE : 1, (from, to, message) -> {});
+    }
+
+    /** @param packFrom the number of kept events of a sender from which further ones are packed */
+    void run(long seed, int packFrom, ClusterHooks.MessageListener listener) {
         SplittableRandom random = new SplittableRandom(seed);
         try (SimulatedCluster cluster = SimulatedCluster.of(NAMES.size(), random.nextLong())) {
-            new Run(cluster, random).run();
+            Access.parts(cluster, ClusterHooks.class).onMessage(listener);
+            new Run(cluster, random, packFrom).run();
         }
     }
 
     private final class Run {
+        private final int packFrom;
         private final SimulatedCluster cluster;
         private final SplittableRandom random;
         private final EventChecks checks;
@@ -79,7 +89,8 @@ public final class EventStorm implements LongConsumer {
         private int sent;
         private boolean faulty;
 
-        Run(SimulatedCluster cluster, SplittableRandom random) {
+        Run(SimulatedCluster cluster, SplittableRandom random, int packFrom) {
+            this.packFrom = packFrom;
             this.cluster = cluster;
             this.random = random;
             Duration keep = Duration.ofSeconds(random.nextInt(20, 30));
@@ -183,6 +194,7 @@ public final class EventStorm implements LongConsumer {
 
         private void open(String name) {
             EventTopic<String> topic = cluster.node(name).topic(spec);
+            Internals.replicaOf(topic).packedEvents().setThreshold(packFrom);
             topics.put(name, topic);
             checks.opened(topic);
             subscribe(name);

@@ -3,7 +3,9 @@ package io.fluxgossip.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +42,23 @@ class EventStormTest {
         if (ranMany) {
             assertThat(acts).containsOnlyKeys(ACTS);
         }
+    }
+
+    @Test
+    void packingChangesNoMessage() {
+        StormSeeds.each(
+                "storm of packed events",
+                SampleSize.of(25, 300),
+                seed -> assertThat(hashOfMessages(seed, 1)).isEqualTo(hashOfMessages(seed, Integer.MAX_VALUE)));
+    }
+
+    private static long hashOfMessages(long seed, int packFrom) {
+        AtomicLong hash = new AtomicLong();
+        new EventStorm()
+                .run(
+                        seed,
+                        packFrom,
+                        (from, to, message) -> hash.set(31 * hash.get() + Objects.hash(from, to, message)));
+        return hash.get();
     }
 }

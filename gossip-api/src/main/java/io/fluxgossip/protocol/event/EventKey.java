@@ -3,6 +3,7 @@ package io.fluxgossip.protocol.event;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.table.EventChunk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -58,11 +59,7 @@ public final class EventKey {
 
     /** Returns the number of an event. */
     public static long numberOf(Bytes key) {
-        long number = 0;
-        for (int i = key.size() - NUMBER_BYTES; i < key.size(); i++) {
-            number = number << Byte.SIZE | Byte.toUnsignedInt(key.at(i));
-        }
-        return number;
+        return EventChunk.numberOf(key);
     }
 
     /**

@@ -116,7 +116,7 @@ public final class Capacity {
     /** Returns the room that a value needs. One that is no larger than the value of its key needs none. */
     public Need needOf(Bytes key, int payloadBytes) {
         HeapBudget.Account heap = keyIndex.heapAccount();
-        Entry held = keyIndex.entries().get(key);
+        Entry held = keyIndex.get(key);
         if (held == null || held.isTombstone()) {
             return new Need(1, payloadBytes, heap.estimateHeapBytes(payloadBytes));
         }
@@ -172,7 +172,7 @@ public final class Capacity {
     }
 
     private int valueCount() {
-        return keyIndex.entries().size() - keyIndex.tombstoneCount();
+        return keyIndex.size() - keyIndex.tombstoneCount();
     }
 
     /** Returns whether there is room for another key. */

@@ -39,7 +39,7 @@ final class Consistency {
             Entry entry = Objects.requireNonNull(history.find(timestamp));
             require("origin of an entry in the history", history.origin(), entry.origin());
             require("timestamp of an entry in the history", timestamp, entry.timestamp());
-            require("entry in the table", entry, index.entries().get(entry.key()));
+            require("entry in the table", entry, index.get(entry.key()));
             require(
                     "dormant tombstone of a key with an entry",
                     null,
@@ -59,7 +59,7 @@ final class Consistency {
 
     /** Equal numbers show that the indexes by key contain nothing that the histories lack. */
     private void checkSums() {
-        require("size of the table", entries, index.entries().size());
+        require("size of the table", entries, index.size());
         require(
                 "number of dormant tombstones by key",
                 dormant,
@@ -82,7 +82,7 @@ final class Consistency {
         int hidden = 0;
         long payloadBytes = 0;
         long heapBytes = 0;
-        for (Entry entry : index.entries()) {
+        for (Entry entry : index.stream().toList()) {
             inTable++;
             tombstones += entry.isTombstone() ? 1 : 0;
             hidden += entry.isTombstone() || entry.isShown() ? 0 : 1;

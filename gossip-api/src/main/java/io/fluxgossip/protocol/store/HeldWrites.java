@@ -145,10 +145,13 @@ public final class HeldWrites {
      */
     public HashedWrite toHashedWrite(long keyHash, Version version) {
         HashedWrite last = lastWriteOf(keyHash);
-        boolean isOnlyDropped = last != null
-                && mayHaveDropped(last.version())
+        if (last == null) { // A packed event is found only by its version.
+            History history = keyIndex.histories().listed().get(version.origin());
+            return new HashedWrite(keyHash, version, history == null || history.find(version.timestamp()) == null);
+        }
+        boolean isOnlyDropped = mayHaveDropped(last.version())
                 && keyIndex.histories().members().isPresent(last.version().origin());
-        return new HashedWrite(keyHash, version, last == null || (last.ended() && !isOnlyDropped));
+        return new HashedWrite(keyHash, version, last.ended() && !isOnlyDropped);
     }
 
     /**

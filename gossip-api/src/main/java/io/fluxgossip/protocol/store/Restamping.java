@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.store;
 
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
@@ -9,6 +10,7 @@ import io.fluxgossip.protocol.message.DormantTombstone;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,14 +70,15 @@ final class Restamping {
      * @param leaseMillis the time on the clock for lifetimes
      */
     List<Update> moveWrites(@Nullable NodeId abandonedOrigin, long leaseMillis) {
-        List<Entry> toMove = new ArrayList<>();
-        for (Entry entry : keyIndex.entries()) {
-            if (entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin)) {
-                toMove.add(entry);
-            }
-        }
-        toMove.sort(Comparator.comparingLong(this::preferredTimestamp).thenComparing(Entry::version));
-        toMove.forEach(entry -> moveEntry(entry, leaseMillis));
+        // Only the keys are collected, so that packed events are not all unpacked while their chunks still exist.
+        record Move(Bytes key, long preferred, Version version) {}
+        keyIndex.stream()
+                .filter(entry ->
+                        entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin))
+                .map(entry -> new Move(entry.key(), preferredTimestamp(entry), entry.version()))
+                .sorted(Comparator.comparingLong(Move::preferred).thenComparing(Move::version))
+                .toList()
+                .forEach(move -> moveEntry(Objects.requireNonNull(keyIndex.get(move.key)), leaseMillis));
         for (History history : List.copyOf(keyIndex.histories().listed().values())) {
             if (history != newHistory) {
                 history.dormantTombstones()

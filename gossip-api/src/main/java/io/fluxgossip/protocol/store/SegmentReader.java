@@ -45,6 +45,9 @@ final class SegmentReader {
 
     private @Nullable Entry nextSuperseded;
 
+    /** The entry at {@link #entryPosition} once it has been read, so that an event is unpacked only once. */
+    private @Nullable Entry nextEntry;
+
     private enum Kind {
         ENTRY,
         TOMBSTONE,
@@ -101,7 +104,10 @@ final class SegmentReader {
     }
 
     private Entry selectedEntry() {
-        return selected == Kind.ENTRY ? entries.get(entryPosition) : Objects.requireNonNull(nextSuperseded);
+        if (selected == Kind.ENTRY && nextEntry == null) {
+            nextEntry = entries.get(entryPosition);
+        }
+        return Objects.requireNonNull(selected == Kind.ENTRY ? nextEntry : nextSuperseded);
     }
 
     private int selectedWireBytes() {
@@ -110,6 +116,7 @@ final class SegmentReader {
 
     /** Moves past the selected write. */
     private void advance() {
+        nextEntry = null;
         switch (selected) {
             case ENTRY -> entryPosition = entries.next(entryPosition);
             case TOMBSTONE -> tombstonePosition = tombstones.next(tombstonePosition);

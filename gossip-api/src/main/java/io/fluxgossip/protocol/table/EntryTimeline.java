@@ -2,12 +2,20 @@ package io.fluxgossip.protocol.table;
 
 import io.fluxgossip.model.Entry;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of one history, ordered by timestamp. A replica reads them in this order to send a peer the writes after
- * a given timestamp.
+ * a given timestamp. The place of a {@linkplain PackedEvents packed event} has only its timestamp.
  */
 public final class EntryTimeline extends Timeline<Entry[]> {
+
+    /** The chunks of this history by their first timestamps. Their ranges of timestamps do not overlap. */
+    private NavigableMap<Long, EventChunk> chunks = Collections.emptyNavigableMap();
 
     @Override
     Entry[] newArray(int length) {
@@ -21,7 +29,12 @@ public final class EntryTimeline extends Timeline<Entry[]> {
 
     /** Returns the entry at a position of this {@link Timeline}. */
     public Entry get(int position) {
-        return itemsAt(position)[slotOf(position)];
+        Entry entry = itemsAt(position)[slotOf(position)];
+        if (entry != null) {
+            return entry;
+        }
+        EventChunk chunk = chunks.floorEntry(timestamp(position)).getValue();
+        return Objects.requireNonNull(chunk.get(chunk.indexOf(timestamp(position))));
     }
 
     /** Adds an entry. No other entry may have its timestamp. */
@@ -39,5 +52,26 @@ public final class EntryTimeline extends Timeline<Entry[]> {
     /** Removes the entry with this timestamp, which must exist. */
     public void remove(long timestamp) {
         removeAt(positionOf(timestamp));
+    }
+
+    void addPacked(long timestamp) {
+        int position = insertSlot(timestamp);
+        clear(itemsAt(position), slotOf(position), slotOf(position) + 1);
+    }
+
+    @Nullable
+    EventChunk lastChunk() {
+        return chunks.isEmpty() ? null : chunks.lastEntry().getValue();
+    }
+
+    void addChunk(EventChunk chunk) {
+        if (chunks.isEmpty()) {
+            chunks = new TreeMap<>();
+        }
+        chunks.put(chunk.firstTimestamp, chunk);
+    }
+
+    void removeChunk(EventChunk chunk) {
+        chunks.remove(chunk.firstTimestamp);
     }
 }

@@ -22,7 +22,7 @@ record EventRetention(KeptEvents events, Replica replica) implements Retention {
 
     @Override
     public List<Update> evictFor(List<Update> received) {
-        return events.makeRoom(KeptEvents.payloadBytesOf(received));
+        return events.makeRoom(received);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Internals;
 import io.fluxgossip.storm.features.Step.Action;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,9 @@ import reactor.core.publisher.Mono;
 
 /** Checks that each subscription receives or counts each event of a sender, once and in order. */
 final class EventChecker implements Checker {
+
+    /** Number of kept events of a sender from which further ones are packed. No value may change a message. */
+    private static final int PACK_FROM = Integer.getInteger("storm.packFrom", 1);
 
     private static final String NAME = "events";
 
@@ -43,6 +47,7 @@ final class EventChecker implements Checker {
         if (world.shouldOpen(instance, NAME)) {
             EventTopic<String> topic = instance.node.topic(
                     world.configure(TopicSpec.events(NAME, Codec.utf8()).keep(ofMillis(keep)), instance));
+            Internals.replicaOf(topic).packedEvents().setThreshold(PACK_FROM);
             topics.put(instance, topic);
             instance.topics.put(NAME, topic);
             subscriptions.add(new Subscription(instance, topic, 0));

@@ -1,0 +1,65 @@
+package io.fluxgossip.protocol.event;
+
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.protocol.store.Replica;
+import io.fluxgossip.protocol.table.EventChunk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The events of one expiry timer, as a stack. Packed events that follow each other take one place together. */
+final class DueEvents {
+
+    /** Each null stands for one of the {@link #ranges}, in the same order. */
+    private final List<@Nullable Entry> places = new ArrayList<>();
+
+    private final List<Range> ranges = new ArrayList<>(0);
+    private int size;
+
+    /** The events of a chunk from one index to another, inclusive. */
+    private record Range(EventChunk chunk, int first, int last) {}
+
+    int size() {
+        return size;
+    }
+
+    void push(Entry event, Replica replica) {
+        size++;
+        EventChunk chunk = replica.packedEvents().chunkFor(event.key());
+        int index = chunk == null ? EventChunk.NONE : chunk.indexOf(event.key());
+        if (chunk == null || index == EventChunk.NONE) {
+            places.add(event);
+            return;
+        }
+        Range top = topRange();
+        if (top != null && top.chunk == chunk && top.last == index - 1) {
+            ranges.set(ranges.size() - 1, new Range(chunk, top.first, index));
+        } else {
+            places.add(null);
+            ranges.add(new Range(chunk, index, index));
+        }
+    }
+
+    /** Removes the top event, and returns it; null if the replica has removed or replaced it. */
+    @Nullable
+    Entry pop(Replica replica) {
+        size--;
+        Range top = topRange();
+        if (top == null) {
+            Entry event = Objects.requireNonNull(places.remove(places.size() - 1));
+            return replica.holds(event) ? event : null;
+        }
+        if (top.first < top.last) {
+            ranges.set(ranges.size() - 1, new Range(top.chunk, top.first, top.last - 1));
+        } else {
+            ranges.remove(ranges.size() - 1);
+            places.remove(places.size() - 1);
+        }
+        return top.chunk.get(top.last);
+    }
+
+    private @Nullable Range topRange() {
+        return !ranges.isEmpty() && places.get(places.size() - 1) == null ? ranges.get(ranges.size() - 1) : null;
+    }
+}
