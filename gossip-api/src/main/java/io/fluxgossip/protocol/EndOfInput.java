@@ -62,7 +62,11 @@ final class EndOfInput {
                 parts.syncs.forgetDeparted();
                 List<List<NodeId>> needs = new ArrayList<>(parts.pushScheduler.requiredPeers());
                 needs.add(parts.selection.neighbours());
-                parts.links.keep(parts.selection.nearestNeighbours(), needs, parts.pushScheduler.requiredPeersInZone());
+                parts.links.keep(
+                        parts.selection.nearestNeighbours(),
+                        needs,
+                        parts.pushScheduler.requiredPeersInZone(),
+                        parts.pushScheduler.sourcesOfReader());
             }
             case CONNECTIONS -> {
                 parts.links.settle();

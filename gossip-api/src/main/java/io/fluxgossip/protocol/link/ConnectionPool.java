@@ -1,5 +1,6 @@
 package io.fluxgossip.protocol.link;
 
+import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.CoreContext;
@@ -62,8 +63,8 @@ public final class ConnectionPool implements PeerSelection.Connections {
     private final LinkPhases phases = new LinkPhases();
     private Set<NodeId> kept = Set.of();
 
-    /** The peers whose connections are kept only for pushes within this node's zone. */
-    private Set<NodeId> keptInZone = Set.of();
+    /** The peers whose connections are kept only for pushes: within this node's zone, or to it as a reader. */
+    private Set<NodeId> keptForPushes = Set.of();
 
     /** The temporary connections, the least recently used first. */
     private final Set<PeerLink> temporary = new LinkedHashSet<>();
@@ -359,8 +360,14 @@ public final class ConnectionPool implements PeerSelection.Connections {
      * @param essential the few peers that keep the cluster connected, whatever the topics need
      * @param needs for each push strategy and for the rounds, the peers that they need
      * @param needsInZone for each push strategy, the members of this node's zone that it needs besides
+     * @param sources for each topic that this node may only read, the writers that push to it while it is connected.
+     *     One of them is kept whatever the limit is
      */
-    public void keep(List<NodeId> essential, List<List<NodeId>> needs, List<List<NodeId>> needsInZone) {
+    public void keep(
+            List<NodeId> essential,
+            List<List<NodeId>> needs,
+            List<List<NodeId>> needsInZone,
+            List<List<NodeId>> sources) {
         for (PeerLink link : phases.notUp()) {
             boolean hasDeparted = !peers.contains(link.peer()) && !nodes.contains(link.peer());
             if (hasDeparted) {
@@ -368,7 +375,12 @@ public final class ConnectionPool implements PeerSelection.Connections {
             }
         }
         kept = chooseKept(essential, needs);
-        keptInZone = chooseKept(List.of(), needsInZone);
+        keptForPushes = chooseKept(List.of(), needsInZone);
+        for (List<NodeId> writers : sources) {
+            if (!writers.isEmpty() && writers.stream().noneMatch(this::isKeptForAnyUse)) {
+                keptForPushes.add(writers.get(Math.floorMod(Hashing.hash(context.self()), writers.size())));
+            }
+        }
         temporary.removeIf(this::isKept);
         for (PeerLink link : links.values()) {
             boolean isWaiting = link.phase() == Phase.WAITING;
@@ -379,7 +391,7 @@ public final class ConnectionPool implements PeerSelection.Connections {
                 temporary.add(link);
             }
         }
-        for (Set<NodeId> wanted : List.of(kept, keptInZone)) {
+        for (Set<NodeId> wanted : List.of(kept, keptForPushes)) {
             wanted.forEach(this::expect);
             wanted.stream().map(this::up).filter(Objects::nonNull).forEach(initialSync::schedule);
         }
@@ -410,7 +422,11 @@ public final class ConnectionPool implements PeerSelection.Connections {
     }
 
     private boolean isKept(PeerLink link) {
-        return kept.contains(link.peer()) || keptInZone.contains(link.peer());
+        return isKeptForAnyUse(link.peer());
+    }
+
+    private boolean isKeptForAnyUse(NodeId peer) {
+        return kept.contains(peer) || keptForPushes.contains(peer);
     }
 
     // Initial sync
