@@ -90,7 +90,7 @@ class BusyKeysTest {
 
         write(ofSeconds(30), 2);
 
-        assertThat(sketches()).isEqualTo(3 * List.of(4, 8, 16).size());
+        assertThat(sketches()).isEqualTo(3L * List.of(4, 8, 16).size());
     }
 
     @Test

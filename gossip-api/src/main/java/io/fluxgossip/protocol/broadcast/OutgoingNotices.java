@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -160,8 +161,9 @@ final class OutgoingNotices {
         }
         NavigableMap<NodeId, Long> held = new TreeMap<>();
         next.origins().forEach(origin -> held.put(origin, topic.replica().watermark(origin)));
+        // The hop count is that of the first origin, since the root of a tree is the lowest one.
         int hops = next.purpose() == Message.Announce.Purpose.REPORT
-                ? strategies.apply(topic).hopCount(held.keySet())
+                ? strategies.apply(topic).hopCount(held.isEmpty() ? List.of() : List.of(held.firstKey()))
                 : 0;
         return new Message.Announce(topic.name(), new Digest(held), hops, next.purpose());
     }

@@ -49,16 +49,22 @@ import org.jspecify.annotations.Nullable;
  * <p>If some members may only read, the writers have an overlay of their own besides, and each reader is a leaf of a
  * few writers: see {@link io.fluxgossip.protocol.topic.Readers}.
  *
- * <p>All origins of a topic share the tree, but only one at a time may prune it or take shortcuts: see
- * {@link #tryToShapeTree}.
+ * <p>All origins of a topic share the tree, but only one at a time may prune it ({@link #tryToShapeTree}), and
+ * shortcuts serve only its <i>root</i> ({@link #updateRoot}).
  */
 final class PushTree extends Strategy {
 
     /** Number of hops that a lazy neighbour must save to replace the parent. */
     private static final int MIN_HOPS_SAVED = 4;
 
-    /** Shortest time between two announcements of an origin that writes all the time. */
+    /** Shortest time between two announcements to the lazy neighbours, however many origins write. */
     private static final long ANNOUNCEMENT_MILLIS = 100;
+
+    /** Time after a period in which an update may still take the collected origins along, before a timer sends them. */
+    private static final long GRACE_MILLIS = 50;
+
+    /** Time without an update of the root, after which another origin replaces it. */
+    private static final long ROOT_MILLIS = 60_000;
 
     private final ConnectionPool links;
     private final KnownNodes nodes;
@@ -79,15 +85,19 @@ final class PushTree extends Strategy {
 
     private long lastShapedMillis;
 
-    /** The origins that have been announced in the current period of {@link #ANNOUNCEMENT_MILLIS}. */
-    private final Set<NodeId> announced = new SparseSet<>();
+    /** The origin whose routes are shortened; null before the first update. */
+    private @Nullable NodeId root;
 
+    private long rootSinceMillis;
+    private long rootUpdateMillis;
+
+    /** The end of the period in which no further announcement is sent. */
     private long periodEndMillis;
 
     /** The origins that this node has offered once since the members changed, to find out whether it is a reader. */
     private final Set<NodeId> offered = new SparseSet<>();
 
-    /** The origins that have had further updates in that period, and are announced at its end. */
+    /** The origins that have had updates in that period, and are announced after it. */
     private final Set<NodeId> collected = new SparseSet<>();
 
     /** The parent from which an update arrived, the number of connections over which it has travelled, and when. */
@@ -111,6 +121,7 @@ final class PushTree extends Strategy {
 
     @Override
     void onLocalWrite(long oldWatermark, int changes) {
+        updateRoot(topic.writer());
         tryToShapeTree(topic.writer());
         pushOrAnnounce(topic.writer(), oldWatermark, changes, RunSource.LOCAL);
     }
@@ -120,6 +131,7 @@ final class PushTree extends Strategy {
         pushOrAnnounce(origin, oldWatermark, changes, source);
         NodeId from = source.peer();
         if (from != null && source.hops() > 0 && !isJustPruned(from)) {
+            updateRoot(origin);
             if (tryToShapeTree(origin)) {
                 lazyPeers.remove(from);
             }
@@ -168,35 +180,49 @@ final class PushTree extends Strategy {
         return entry != null && entry.payloadBytes() > pushBytes;
     }
 
-    /** Returns true for the first update of an origin in a period, and otherwise has it announced at the end. */
+    /**
+     * Returns true for the first update after a period, and otherwise has the origin announced later. An update is
+     * preferred to the timer: its announcement can overtake its push, from which neighbours learn how long pushes take.
+     */
     private boolean announceOrCollect(NodeId origin) {
-        if (context.nowMillis() >= periodEndMillis && collected.isEmpty()) {
-            beginPeriod();
-        }
-        if (announced.add(origin)) {
+        long restMillis = periodEndMillis - context.nowMillis();
+        if (restMillis <= 0) {
+            announceCollected();
             return true;
         }
         if (collected.isEmpty()) {
-            context.arm(
-                    Timer.of(Timer.Kind.COLLECTED_ANNOUNCEMENTS, topic.name()), periodEndMillis - context.nowMillis());
+            context.arm(Timer.of(Timer.Kind.COLLECTED_ANNOUNCEMENTS, topic.name()), restMillis + GRACE_MILLIS);
         }
         collected.add(origin);
         return false;
     }
 
-    private void beginPeriod() {
-        announced.clear();
-        periodEndMillis = context.nowMillis() + ANNOUNCEMENT_MILLIS;
-    }
-
     @Override
     void announceCollected() {
-        List<NodeId> lazy =
-                neighboursAndLeaves().stream().filter(lazyPeers::contains).toList();
-        collected.forEach(origin -> announceTo(lazy, origin, context.self()));
-        beginPeriod();
-        announced.addAll(collected);
-        collected.clear();
+        if (context.nowMillis() < periodEndMillis) {
+            return; // An update has come before the timer.
+        }
+        periodEndMillis = context.nowMillis() + ANNOUNCEMENT_MILLIS;
+        if (!collected.isEmpty()) {
+            List<NodeId> lazy =
+                    neighboursAndLeaves().stream().filter(lazyPeers::contains).toList();
+            collected.forEach(origin -> announceTo(lazy, origin, context.self()));
+            collected.clear();
+        }
+    }
+
+    /**
+     * Makes the lowest of the origins that write the root. No tree is short for all of them, so shortcuts for each in
+     * turn would never end, and a change of the parent can lose an update of another origin that is on its way.
+     */
+    private void updateRoot(NodeId origin) {
+        if (root == null || origin.compareTo(root) <= 0 || context.nowMillis() - rootUpdateMillis >= ROOT_MILLIS) {
+            if (!origin.equals(root)) {
+                root = origin;
+                rootSinceMillis = context.nowMillis();
+            }
+            rootUpdateMillis = context.nowMillis();
+        }
     }
 
     @Override
@@ -224,6 +250,9 @@ final class PushTree extends Strategy {
      * Considers a shortcut after an update has arrived: through the peer that had announced it with the fewest hops.
      */
     private void switchToNearestAnnouncer(NodeId origin, Route route) {
+        if (!origin.equals(root)) {
+            return;
+        }
         pulls.announcersOfArrived(topic, origin).entrySet().stream()
                 .min(Map.Entry.comparingByValue())
                 .ifPresent(nearest -> switchParentIfShorter(nearest.getKey(), nearest.getValue(), origin, route));
@@ -232,10 +261,15 @@ final class PushTree extends Strategy {
     /** Grafts a lazy announcer and prunes the current parent, if the announcer's route is sufficiently shorter. */
     private void switchParentIfShorter(NodeId announcer, int hops, NodeId origin, Route route) {
         boolean areBothConnected = links.up(announcer) != null && links.up(route.from()) != null;
-        boolean mayShape = tryToShapeTree(origin);
-        boolean isWorthwhile = mayShape && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
-        Digest held = Digest.of(origin, topic.replica().knownUpTo(origin));
-        if (isWorthwhile && areBothConnected && topic.mayWrite(announcer) && graft(announcer, held)) {
+        // Other nodes may still follow the previous root, and shortcuts for two roots can disconnect the tree.
+        boolean isRootSettled =
+                context.nowMillis() - rootSinceMillis >= topic.pushDelay().maxMillis();
+        boolean isWorthwhile = isRootSettled && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
+        if (!isWorthwhile || !areBothConnected || !topic.mayWrite(announcer)) {
+            return;
+        }
+        // The graft names all writers: the new parent may have passed on an update that the old one has yet to receive.
+        if (graft(announcer, topic.replica().knownDigest().where((writer, known) -> routes.containsKey(writer)))) {
             prune(route.from());
             routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
         }
@@ -313,17 +347,32 @@ final class PushTree extends Strategy {
 
     /** Awaits announced updates that this node lacks, and considers a shortcut for those that it holds. */
     @Override
-    void onAnnouncement(PeerLink from, Digest held, int hops) {
+    void onAnnouncement(PeerLink from, Digest held, int hopsOfFirst) {
+        if (isReaderWithoutParent() && topic.mayWrite(from.peer())) {
+            graft(from.peer(), topic.replica().originsBehind(held));
+        }
         held.watermarks().forEach((origin, watermark) -> {
+            int hops = origin.equals(held.watermarks().firstKey()) ? hopsOfFirst : 0;
             Route route = routes.get(origin);
             if (watermark > topic.replica().knownUpTo(origin)) {
                 if (topic.switches().requestsMissing()) {
                     pulls.awaitPush(from.peer(), topic, origin, watermark, hops);
                 }
-            } else if (route != null && hops > 0 && watermark == topic.replica().watermark(origin)) {
+            } else if (route != null
+                    && hops > 0
+                    && origin.equals(root)
+                    && watermark == topic.replica().watermark(origin)) {
                 switchParentIfShorter(from.peer(), hops, origin, route);
             }
         });
+    }
+
+    /** Whether no push can be on its way to this node, since writers push only to the readers that are connected. */
+    private boolean isReaderWithoutParent() {
+        return onlyOffers()
+                && neighbours().stream()
+                        .noneMatch(
+                                peer -> !lazyPeers.contains(peer) && links.isConnected(peer) && topic.mayWrite(peer));
     }
 
     /** Grafts the announcer. */

@@ -120,7 +120,8 @@ public sealed interface Message {
      * Sends watermarks instead of the entries themselves, so that a peer that lacks the entries can request them.
      *
      * @param held the sender's watermarks for some origins
-     * @param hops number of connections that the entries would have travelled in a push; 0 if unknown
+     * @param hops number of connections that the entries of the first origin would have travelled in a push; 0 if
+     *     unknown
      */
     record Announce(String topic, Digest held, int hops, Purpose purpose) implements Notice {
 
