@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.Topic;
@@ -24,11 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** What overwritten keys do to repairs and conflicts. {@code BusyStorm} checks that the repairs succeed. */
 class BusyKeysTest {
@@ -124,5 +127,24 @@ class BusyKeysTest {
         cluster.runUntilConverged();
 
         assertThat(conflicts).containsExactly("once");
+    }
+
+    @Test
+    void lostExchangeTimesOutAlthoughPushesArriveInPartsOnAFastLine() {
+        List<Topic<String, String>> pushed = cluster.topics(TopicSpec.of("pushed", Codec.utf8(), Codec.utf8()));
+        cluster.bandwidth("n2", 125_000_000).advance(ofSeconds(5));
+        Flux.interval(ofMillis(200), cluster.scheduler())
+                .concatMap(tick -> pushed.get(1).put("k" + tick, "x".repeat(5_000)))
+                .onErrorComplete()
+                .subscribe();
+
+        cluster.loss(1);
+        CompletableFuture<Boolean> isStale =
+                pushed.get(0).staleAfter(ofSeconds(30), Ack.holders()).next().toFuture();
+        cluster.advance(ofMillis(1));
+        cluster.loss(0);
+
+        assertThat(cluster.runUntil(isStale::isDone)).isLessThan(ofSeconds(10));
+        assertThat(isStale).isCompletedWithValue(false);
     }
 }

@@ -35,6 +35,9 @@ public final class Session {
     /** Number of messages that may arrive in parts before an overdue answer. No send buffer holds more. */
     private static final int MAX_MESSAGES_BEFORE_ANSWER = 128;
 
+    /** A message whose parts arrive within this time has found a free line, so no answer can be waiting behind it. */
+    private static final long FREE_LINE_MILLIS = 1;
+
     private final Loop loop;
     private final Transport.Connection connection;
     private final NodeId peer;
@@ -49,6 +52,11 @@ public final class Session {
 
     // Written only by the thread of the connection.
     private volatile long lastPartMillis;
+    private volatile long firstPartMillis;
+
+    /** When the last part of the last slow message arrived. */
+    private volatile long slowMessageMillis;
+
     private long partReportMillis;
     private final AtomicInteger messagesInParts = new AtomicInteger();
 
@@ -77,6 +85,9 @@ public final class Session {
     }
 
     public void recordMessageReceived(long nowMillis) {
+        if (!isBetweenMessages && nowMillis - firstPartMillis > FREE_LINE_MILLIS) {
+            slowMessageMillis = lastPartMillis;
+        }
         lastReceivedMillis = nowMillis;
         isBetweenMessages = true;
     }
@@ -84,6 +95,7 @@ public final class Session {
     /** Records a part of a message, and returns whether it is time to report that to the core. */
     public boolean recordPartReceived(long nowMillis) {
         if (isBetweenMessages) {
+            firstPartMillis = nowMillis;
             isBetweenMessages = false;
             messagesInParts.incrementAndGet();
         }
@@ -95,14 +107,17 @@ public final class Session {
         return true;
     }
 
-    /** Emits when no part of a message has arrived for this time, or so many messages that an awaited one is lost. */
+    /**
+     * Emits when no part of a slow message has arrived for this time, or so many messages that an awaited one is lost.
+     */
     public Mono<Long> whenStalled(Duration time) {
         return Mono.defer(() -> {
             int messagesAtStart = messagesInParts.get();
             return Mono.delay(time, loop.timers())
                     .repeat()
-                    .filter(tick -> loop.now() - lastPartMillis >= time.toMillis()
-                            || messagesInParts.get() - messagesAtStart >= MAX_MESSAGES_BEFORE_ANSWER)
+                    .filter(tick ->
+                            loop.now() - (isBetweenMessages ? slowMessageMillis : lastPartMillis) >= time.toMillis()
+                                    || messagesInParts.get() - messagesAtStart >= MAX_MESSAGES_BEFORE_ANSWER)
                     .next();
         });
     }
