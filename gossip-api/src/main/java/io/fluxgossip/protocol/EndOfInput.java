@@ -44,7 +44,7 @@ final class EndOfInput {
                 }
             }
         }
-        parts.membership.quorumMembers().onInputEnded();
+        parts.membership.quorumMembers().discovery().onInputEnded();
         return parts.context.takeEffects();
     }
 

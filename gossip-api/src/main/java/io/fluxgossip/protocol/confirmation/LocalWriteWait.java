@@ -113,7 +113,7 @@ public final class LocalWriteWait implements Wait.Machine {
         // A member that is being dialled may be the writer, or the only one with the successor.
         if (inquiries.size() == 1
                 && wait.isDueElseWakeAt(askHoldersMillis)
-                && !quorumMembers.isDiallingUnknownMember()) {
+                && !quorumMembers.discovery().isDiallingUnknownMember()) {
             inquiries.add(inquiryOf.apply(Quorum.HOLDERS, null));
         }
         for (StateQuorum inquiry : inquiries) {

@@ -99,7 +99,7 @@ final class StateQuorum implements Wait.Machine {
 
     /** Returns whether no member is asked yet, because peers report members that this node does not know. */
     boolean isAwaitingUnknownMembers() {
-        return phase == Phase.JOINING && !quorumMembers.hasKnownAll();
+        return phase == Phase.JOINING && !quorumMembers.discovery().hasKnownAll();
     }
 
     boolean isCollecting() {

@@ -32,7 +32,7 @@ class QuorumMembersTest {
         assertThat(members.eligible()).containsExactly(id("b"));
         assertThat(members.isAlive(id("b"))).isFalse();
         assertThat(members.wasLastDepartureFailure()).isTrue();
-        assertThat(members.isFirst()).isFalse();
+        assertThat(members.discovery().isFirst()).isFalse();
     }
 
     @Test
@@ -52,34 +52,35 @@ class QuorumMembersTest {
 
     @Test
     void membersThatAPeerCountsAreUnknownUntilTheyConnect() {
-        members.setFirst(false);
+        members.discovery().setFirst(false);
         node.membership.onOwnStateDelivered(id("a"));
         node.input(() -> node.membership.merge(id("a"), new PiggybackedUpdates(1, 5, List.of())));
-        assertThat(members.unknownCount()).isEqualTo(2);
-        assertThat(members.hasKnownAll()).isFalse();
+        assertThat(members.discovery().unknownCount()).isEqualTo(2);
+        assertThat(members.discovery().hasKnownAll()).isFalse();
 
         node.input(() -> node.membership.onHello(alive("c")));
         node.input(() -> node.membership.onHello(alive("d")));
 
-        assertThat(members.unknownCount()).isZero();
-        assertThat(members.hasKnownAll()).isTrue();
+        assertThat(members.discovery().unknownCount()).isZero();
+        assertThat(members.discovery().hasKnownAll()).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"NO_SIZE, 10000", "COUNTED, 1000", "DIALLED, 10000"})
     void newNodeStopsDiscoveringAfterTheTimeForItsEvidence(Evidence evidence, long millis) {
-        members.setFirst(false);
+        members.discovery().setFirst(false);
         if (evidence != Evidence.NO_SIZE) {
             List<MemberState> named = evidence == Evidence.DIALLED ? List.of(alive("c")) : List.of();
             node.membership.onOwnStateDelivered(id("a"));
             node.input(() -> node.membership.merge(id("a"), new PiggybackedUpdates(1, 4, named)));
         }
 
-        assertThat(members.isDiscovering()).isTrue();
-        assertThat(members.discoveryEndMillis() - node.context.nowMillis()).isEqualTo(millis);
+        assertThat(members.discovery().isDiscovering()).isTrue();
+        assertThat(members.discovery().discoveryEndMillis() - node.context.nowMillis())
+                .isEqualTo(millis);
         node.advance(millis);
         node.input(() -> {});
-        assertThat(members.isDiscovering()).isFalse();
+        assertThat(members.discovery().isDiscovering()).isFalse();
     }
 
     /** What a new node knows of a member that it has not met. */
