@@ -51,7 +51,7 @@ public final class Joining {
     private final OneTimeSignal allKnownSignal = new OneTimeSignal();
 
     private volatile boolean hasRandomPort;
-    private volatile boolean joined;
+
     private boolean hasFoundCluster;
     private volatile boolean givesUpFailedSeeds;
     private volatile boolean isWaitingForFailedSeeds;
@@ -85,17 +85,15 @@ public final class Joining {
         this.members = members;
         this.search = search;
         this.settings = settings;
-        this.joined = settings.beginsClusterAtOnce();
-
-        this.knewAllMembers = joined;
-        if (joined) {
+        this.knewAllMembers = settings.beginsClusterAtOnce();
+        if (knewAllMembers) {
             members.onLocalNodeJoined();
         }
     }
 
     /** Returns whether this node belongs to a cluster, one that it has found or begun. Safe from any thread. */
     public boolean hasJoined() {
-        return joined;
+        return members.hasLocalNodeJoined();
     }
 
     /** Returns whether this node has joined a cluster that was running, instead of beginning one. */
@@ -114,7 +112,7 @@ public final class Joining {
      * Safe from any thread.
      */
     public boolean isWaitingForFailedSeeds() {
-        return !joined && isWaitingForFailedSeeds;
+        return !hasJoined() && isWaitingForFailedSeeds;
     }
 
     /** Returns whether this node has joined, and has known all members at least once. Safe from any thread. */
@@ -128,7 +126,7 @@ public final class Joining {
      */
     public int cutOffMemberCount() {
         Members.Census census = members.census();
-        return joined && census.present() == 0 ? census.failed() : 0;
+        return hasJoined() && census.present() == 0 ? census.failed() : 0;
     }
 
     /**
@@ -143,13 +141,13 @@ public final class Joining {
         if (members.census().joined() > 0) {
             aloneSinceMillis = nowMillis;
             evaluatedRevision = -1;
-            if (!joined) {
+            if (!hasJoined()) {
                 markJoined(/* isFirst= */ false);
             }
         } else if (!core.isFirst()) {
             checkWhetherFirst(nowMillis);
         }
-        if (joined && !knewAllMembers && core.hasKnownAllMembers()) {
+        if (hasJoined() && !knewAllMembers && core.hasKnownAllMembers()) {
             knewAllMembers = true;
             allKnownSignal.complete();
         }
@@ -196,7 +194,7 @@ public final class Joining {
         }
         int otherSeeds = evidence.seedCount() - evidence.selfCount();
         Members.Census census = members.census();
-        boolean haveAllOthersLeft = joined && knewAllMembers && census.present() == 0 && census.failed() == 0;
+        boolean haveAllOthersLeft = hasJoined() && knewAllMembers && census.present() == 0 && census.failed() == 0;
         if (haveAllOthersLeft) {
             return 0;
         }
@@ -212,7 +210,7 @@ public final class Joining {
         if (!settings.hasSeeds() || search.isOwnOnlySeed()) {
             return 0;
         }
-        if (givesUpFailedSeeds && !joined && search.haveAllOthersFailed()) {
+        if (givesUpFailedSeeds && !hasJoined() && search.haveAllOthersFailed()) {
             return 0;
         }
         boolean areAllOthersJoining = otherSeeds > 0 && evidence.joiningCount() == otherSeeds;
@@ -236,8 +234,7 @@ public final class Joining {
     }
 
     private void markJoined(boolean isFirst) {
-        if (!joined) {
-            joined = true;
+        if (!hasJoined()) {
             hasFoundCluster = !isFirst;
             members.onLocalNodeJoined();
             String begun = members.presentCount() == 0
@@ -295,7 +292,8 @@ public final class Joining {
 
     /** Completes when this node belongs to a cluster. Safe from any thread. */
     public Mono<Void> whenJoined() {
-        return Mono.defer(() -> joined ? Mono.empty() : joinedSignal.asMono().publishOn(loop.delivery()));
+        return Mono.defer(
+                () -> hasJoined() ? Mono.empty() : joinedSignal.asMono().publishOn(loop.delivery()));
     }
 
     /** See {@code NodeInternals.giveUpFailedSeeds}. Safe from any thread. */

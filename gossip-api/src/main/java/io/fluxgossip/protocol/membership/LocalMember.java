@@ -27,7 +27,7 @@ final class LocalMember {
     }
 
     /** Whether {@link #join} was called. The node may still be searching for its cluster. */
-    boolean hasJoined() {
+    boolean hasStarted() {
         return memberState != null;
     }
 
