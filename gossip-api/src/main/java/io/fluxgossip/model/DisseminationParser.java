@@ -102,7 +102,7 @@ final class DisseminationParser {
         return new IllegalArgumentException("'" + text + "' is not a dissemination: " + why);
     }
 
-    /** The one that is written so. */
+    /** Returns the value whose {@code toString} equals the text. {@code what} names the setting in the error. */
     static <T> T oneOf(String what, String text, T[] values) {
         return Arrays.stream(values)
                 .filter(value -> value.toString().equals(text))

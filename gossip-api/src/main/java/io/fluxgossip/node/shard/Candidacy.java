@@ -10,20 +10,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The entry that a {@link Candidate} owns in the topic of its shards. Its key is the candidate's id, and its value is
- * the text {@code active|joining overlaps item,item,... member}. Later versions have to read and write this format.
+ * What a {@link Candidate} publishes so that the candidates of one job agree on who runs which rows. It is an owned
+ * entry in the job's topic, under the candidate's id. A candidate makes a <i>request</i> for the rows that are assigned
+ * to it, and starts them when each other one has <i>yielded</i>, which is the promise not to start them.
  *
- * <p>A <i>legacy</i> candidate, which is one of an earlier version, has only ids as items, and ignores those that it
- * does not know. So all that it lacks is stored in further items: {@code ~phase:round:view:claim}, {@code !request} for
- * a notice, and {@code #hash} for a row that is stopping. A <i>request</i> is the id of a candidate and its round.
+ * <p>The value is the text {@code active|joining overlaps item,item,... member}, and later versions have to keep this
+ * format. A <i>legacy</i> candidate runs a version whose only items are ids, and ignores other items. So newer fields
+ * are items too: {@code ~phase:round:view:claim}, {@code id.round} for a request that was yielded to, and the marks.
  *
  * @param member the name of the candidate's node
- * @param overlaps how often it has found that a legacy candidate may have run its work too
- * @param round how often it has asked the others for its rows
- * @param view a hash of the active candidates that it knows; 0 while it has no request to answer
- * @param claim when it has started a singleton, which it keeps until it sets this to 0 again
- * @param yieldedTo the requests that it has answered, and the ids of the legacy candidates whose rows it does not run
- * @param marks its {@linkplain #notice notices} and the rows that are {@linkplain #stopping stopping}
+ * @param overlaps a counter that makes legacy candidates restart their rows; it rises when a row may have run twice
+ * @param round the number of this candidate's latest request
+ * @param view a hash of the active candidates that this one knows; 0 while it has no request to answer
+ * @param claim the time at which this candidate has started the singleton that it still holds; otherwise 0
+ * @param yieldedTo the requests to which this candidate has yielded; a legacy candidate is listed by its id
+ * @param marks {@code !id.round} for each {@link #notice}, and {@code #hash} for each row that is {@link #stopping}
  */
 record Candidacy(
         String member,
@@ -66,7 +67,7 @@ record Candidacy(
         return id + "." + round;
     }
 
-    /** Returns the mark for a candidate whose rows this one may have run while that one ran them too. */
+    /** Returns the mark that makes another candidate restart its rows, because they may have run here too. */
     static String notice(String id, int round) {
         return "!" + request(id, round);
     }
@@ -76,7 +77,7 @@ record Candidacy(
         return "#" + Integer.toHexString((int) rowHash);
     }
 
-    /** Whether this candidate starts none of the rows of another one, and lists all of them that it still runs. */
+    /** Whether this candidate has yielded to a request. Rows that it has not stopped yet are among its marks. */
     boolean hasYieldedTo(String id, int itsRound) {
         return phase == Phase.LEAVING || yieldedTo.contains(isLegacy ? id : request(id, itsRound));
     }
