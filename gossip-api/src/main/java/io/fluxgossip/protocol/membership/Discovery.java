@@ -130,6 +130,10 @@ public final class Discovery {
         return isNew() && !hasKnownAll();
     }
 
+    public boolean hasUnmetMembers() {
+        return isDiscovering() || isStillCounting();
+    }
+
     /** Whether a member was the first established one to report a size, so it has not started with this node. */
     public boolean isFirstEstablishedReporter(NodeId member) {
         return member.equals(reporter);

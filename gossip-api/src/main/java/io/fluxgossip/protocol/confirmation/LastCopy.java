@@ -1,0 +1,97 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.membership.Discovery;
+import io.fluxgossip.protocol.membership.QuorumMembers;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * Decides for a {@link Handover} whether this node has the last copy of a topic, and what would be lost with it. The
+ * copy is <i>replaced</i> when a keeper that stays has confirmed it. A <i>keeper</i> is a holder that can pass entries
+ * on as well as this node. <i>Lasting</i> values are those of the application that are neither events nor bound to an
+ * owner.
+ */
+record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members) {
+
+    static LastCopy of(OutboundCatchUp catchUp) {
+        return new LastCopy(catchUp.topic, catchUp, catchUp.quorumMembers);
+    }
+
+    /** Returns whether a silent or unmet member may take lasting values that would be lost. */
+    boolean risksValues() {
+        if (isReplaced()) {
+            return false;
+        }
+        List<NodeId> holders = unconfirmedHolders();
+        return (!holders.isEmpty() || members.discovery().hasUnmetMembers())
+                && lastingValues(topic)
+                        .map(Entry::origin)
+                        .anyMatch(origin -> catchUp.handsOverWritesOf(origin) && !holders.contains(origin.life()));
+    }
+
+    /** Returns whether only members that have not answered are known to hold a topic with lasting values. */
+    boolean dependsOn(List<NodeId> missing, List<NodeId> staying) {
+        return missing.stream().anyMatch(topic.holders()::holds)
+                && staying.stream().noneMatch(member -> topic.holders().holds(member) && catchUp.isDone(member))
+                && hasLastingValues(topic);
+    }
+
+    /** Returns whether a silent or unmet member may take deletes or own events, or the writes of a closing topic. */
+    boolean isWorthLingering(boolean isTopicClosing) {
+        Discovery discovery = members.discovery();
+        boolean keepsEvents = topic.hasWritten()
+                && topic.replica().holdsEvents()
+                && topic.replica().size() > 0;
+        if ((keepsEvents || topic.hasDeletedLastingValue()) && !isReplaced()) {
+            List<NodeId> holders = unconfirmedHolders();
+            return (discovery.isDiscovering() || !holders.isEmpty())
+                    && catchUp.origins().anyMatch(origin -> !holders.contains(origin.life()));
+        }
+        // A node does not announce that it closes a topic, so other new nodes may be doing the same.
+        return isTopicClosing
+                && topic.hasWritten()
+                && discovery.isDiscovering()
+                && keepersOf(topic).noneMatch(discovery::isFirstEstablishedReporter);
+    }
+
+    private boolean isReplaced() {
+        return keepersOf(topic).anyMatch(member -> catchUp.isDone(member) && members.isStaying(member));
+    }
+
+    /** Readers count only until some holder has confirmed. */
+    private List<NodeId> unconfirmedHolders() {
+        List<NodeId> holders = topic.recipients().all();
+        return (holders.stream().anyMatch(catchUp::isDone) ? keepersOf(topic) : holders.stream())
+                .filter(member -> !catchUp.isDone(member) && !members.isLeaving(member))
+                .toList();
+    }
+
+    /** Returns whether lasting values leave the cluster with this node, because no keeper stays. */
+    static boolean isLost(OpenTopic topic, QuorumMembers members) {
+        return keepersOf(topic).allMatch(members::isLeaving) && !topic.config().isDurable() && hasLastingValues(topic);
+    }
+
+    private static Stream<NodeId> keepersOf(OpenTopic topic) {
+        return topic.recipients().all().stream().filter(member -> canKeep(member, topic));
+    }
+
+    /** A reader cannot replace a writer. */
+    static boolean canKeep(NodeId member, OpenTopic topic) {
+        return topic.mayWrite(member) || !topic.readers().isSelfLikelyWriter();
+    }
+
+    static boolean hasLastingValues(OpenTopic topic) {
+        return lastingValues(topic).findAny().isPresent();
+    }
+
+    private static Stream<Entry> lastingValues(OpenTopic topic) {
+        return topic.isBuiltIn() || topic.replica().holdsEvents()
+                ? Stream.empty()
+                : StreamSupport.stream(topic.replica().liveEntries().spliterator(), false)
+                        .filter(entry -> !entry.isOwned());
+    }
+}
