@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,12 +138,16 @@ class BusyKeysTest {
                 .subscribe();
 
         cluster.loss(1);
-        CompletableFuture<Boolean> isStale =
-                pushed.get(0).staleAfter(ofSeconds(30), Ack.holders()).next().toFuture();
-        cluster.advance(ofMillis(1));
+        pushed.get(0).staleAfter(ofSeconds(30), Ack.holders()).subscribe();
+        cluster.advance(ofMillis(10));
         cluster.loss(0);
+        List<String> asked = new ArrayList<>();
+        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+            if (from.equals("n1") && message instanceof Message.Exchange) {
+                asked.add(to);
+            }
+        });
 
-        assertThat(cluster.runUntil(isStale::isDone)).isLessThan(ofSeconds(10));
-        assertThat(isStale).isCompletedWithValue(false);
+        assertThat(cluster.runUntil(() -> asked.contains("n2"))).isBetween(ofSeconds(1), ofSeconds(10));
     }
 }
