@@ -13,17 +13,22 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handover does not take the last copy of a write away while a holder is unmet or suspected. */
@@ -167,10 +172,19 @@ class LastCopyTest {
         assertThat(held.snapshot()).isEmpty();
     }
 
-    /** The two dials and the transfer take so long that the job must not give up four round trips early. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 100);
+    }
+
+    /**
+     * The job needs 13 round trips: 4 for each of two dials, 1 to learn the members, 2 to compare and push, and 2 to
+     * repeat that if the holder's own dial replaces the connection. It waits for 4/5 of the handover's 9/10 of the
+     * limit.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void deleteOfADistantJobWaitsForMostOfTheTimeLimit(long seed) {
+        Duration limit = ofMillis(13 * 600 * 5 / 4 * 10 / 9);
         try (SimulatedCluster distant = SimulatedCluster.of(4, seed)) {
             Topic<String, String> orders = distant.node("n3").topic(ORDERS);
             orders.put("17", "open").block();
@@ -178,7 +192,7 @@ class LastCopyTest {
             distant.advance(ofSeconds(15));
             GossipNode job = distant.add("worker", Distances.through(distant.node("n1")));
 
-            Distances.timeOf(distant, job.topic(ORDERS).remove("17").then(job.leave(ofMillis(8_500))));
+            Distances.timeOf(distant, job.topic(ORDERS).remove("17").then(job.leave(limit)));
             distant.advance(ofSeconds(3));
 
             assertThat(orders.snapshot()).isEmpty();
@@ -233,5 +247,93 @@ class LastCopyTest {
     private void runUntilHolderIsSuspected() {
         cluster.runUntil(() -> cluster.node("n1").currentMembers().stream()
                 .anyMatch(member -> member.name().equals("n3") && member.state() == MemberStatus.SUSPECTED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void logNamesDeletesThatNoHolderHasConfirmed(boolean isCutOff) {
+        Topic<String, String> orders = cluster.add("deleting").topic(ORDERS);
+        held.put("17", "open").block();
+        cluster.advance(ofSeconds(15));
+        if (isCutOff) {
+            cluster.cut(List.of("deleting"), List.of("n3"));
+        }
+
+        try (LogLines log = new LogLines()) {
+            Distances.timeOf(
+                    cluster, orders.remove("17").then(cluster.node("deleting").leave(ofSeconds(10))));
+
+            assertThat(held.containsKey("17")).isEqualTo(isCutOff);
+            assertThat(log.count("deleting: no holder has confirmed the deletes in topic 'orders'"))
+                    .isEqualTo(isCutOff ? 1 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "5, false", "5, true", "300, false"})
+    void memberBehindAFirewallThatLacksTheTopicsIsNotAwaited(int topics, boolean isOnlyWriter) {
+        Rights rights = (node, topic) -> isOnlyWriter && topic.startsWith("own") && !node.equals("service")
+                ? Rights.Access.READ
+                : Rights.Access.WRITE;
+        try (SimulatedCluster split = SimulatedCluster.of(3, TestSeeds.one(), node -> node.rights(rights))) {
+            GossipNode service = split.add("service", Distances.through(split.node("n1")));
+            split.cutSilently(List.of("service"), List.of("n2"));
+            split.topics(ORDERS).forEach(shared -> shared.put("17", "open").block());
+            for (int number = 0; number < topics; number++) {
+                Topic<String, String> own = service.topic(TopicSpec.of("own" + number, Codec.utf8(), Codec.utf8()));
+                own.put("k", "v")
+                        .then(number % 2 == 0 ? own.remove("other") : own.remove("k"))
+                        .block();
+            }
+            service.topic(TopicSpec.events("own events", Codec.utf8()).keep(ofMinutes(10)))
+                    .publish("e")
+                    .block();
+            split.advance(ofSeconds(120));
+
+            assertThat(Distances.timeOf(split, service.leave(ofSeconds(30)))).isLessThan(ofSeconds(3));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n3, false", "n1, false", "n1, true"})
+    void holderBehindACutIsNotAwaitedForWhatItHolds(String writer, boolean isSilent) {
+        cluster.node("n1").topic(ORDERS);
+        cluster.node(writer).topic(ORDERS).put("17", "open").block();
+        cluster.advance(ofSeconds(30));
+        if (isSilent) {
+            cluster.cutSilently(List.of("n1"), List.of("n3"));
+        } else {
+            cluster.cut(List.of("n1"), List.of("n3"));
+        }
+        cluster.advance(ofSeconds(10));
+
+        assertThat(Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30))))
+                .isLessThan(ofSeconds(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writeOfACrashedMemberWaitsForTheHolderBehindACut(boolean heals) {
+        cluster.node("n1").topic(ORDERS);
+        Topic<String, String> crashing = cluster.node("n2").topic(ORDERS);
+        cluster.advance(ofSeconds(30));
+        cluster.cut(List.of("n1", "n2"), List.of("n3"));
+        crashing.put("17", "paid").block();
+        cluster.advance(ofMillis(50));
+        cluster.crash("n2");
+
+        CompletableFuture<Void> left = cluster.node("n1").leave(ofSeconds(30)).toFuture();
+        cluster.advance(ofSeconds(5));
+        if (heals) {
+            cluster.heal();
+        }
+        cluster.runUntil(left::isDone);
+
+        if (heals) {
+            assertThat(left).isCompleted();
+            assertThat(held.get("17")).isEqualTo("paid");
+        } else {
+            assertThatThrownBy(left::join).hasMessageEndingWith("n3 has not answered");
+        }
     }
 }

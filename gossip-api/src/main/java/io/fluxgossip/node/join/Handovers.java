@@ -76,6 +76,11 @@ public final class Handovers {
             return String.join(", ", progress.notes());
         }
         progress.lastCopies().forEach(this::logLastCopy);
+        progress.notes()
+                .forEach(note -> LOG.warn(
+                        "{}: {}, so the deleted keys may stay on other nodes",
+                        loop.id().name(),
+                        note));
         return null;
     }
 

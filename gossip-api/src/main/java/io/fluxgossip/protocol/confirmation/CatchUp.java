@@ -177,6 +177,10 @@ abstract class CatchUp implements PeerState.Listener {
         return peers.containsKey(id);
     }
 
+    final void setDone(NodeId id) {
+        peers.computeIfAbsent(id, absent -> new Peer()).phase = Phase.DONE;
+    }
+
     final boolean isDone(NodeId id) {
         Peer peer = peers.get(id);
         return peer != null && peer.phase == Phase.DONE;
@@ -205,7 +209,7 @@ abstract class CatchUp implements PeerState.Listener {
         return Math.max(progressMillis, keys.progressMillis());
     }
 
-    final void close() {
+    void close() {
         waits.listeners.remove(this);
         waits.cancel(wait.wake);
         keys.close();

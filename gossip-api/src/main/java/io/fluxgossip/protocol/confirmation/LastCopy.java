@@ -30,14 +30,23 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         return (!holders.isEmpty() || members.discovery().hasUnmetMembers())
                 && lastingValues(topic)
                         .map(Entry::origin)
-                        .anyMatch(origin -> catchUp.handsOverWritesOf(origin) && !holders.contains(origin.life()));
+                        .anyMatch(origin -> catchUp.handsOverWritesOf(origin) && !isLeftTo(origin.life(), holders));
     }
 
-    /** Returns whether only members that have not answered are known to hold a topic with lasting values. */
-    boolean dependsOn(List<NodeId> missing, List<NodeId> staying) {
-        return missing.stream().anyMatch(topic.holders()::holds)
-                && staying.stream().noneMatch(member -> topic.holders().holds(member) && catchUp.isDone(member))
-                && hasLastingValues(topic);
+    /** A silent writer has its own writes. But it may have crashed, so any other live holder has to get them. */
+    private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
+        return unconfirmed.contains(writer)
+                && unconfirmed.stream()
+                        .noneMatch(other -> !other.equals(writer)
+                                && members.isAlive(other)
+                                && topic.holders().holds(other));
+    }
+
+    /** Returns whether no holder has confirmed the deletes, although a silent, unmet or failed one may exist. */
+    boolean leavesDeletes(boolean hasLingered) {
+        return topic.hasDeletedLastingValue()
+                && catchUp.holders().noneMatch(catchUp::isDone)
+                && (hasLingered || members.discovery().hasUnmetMembers() || members.wasLastDepartureFailure());
     }
 
     /** Returns whether a silent or unmet member may take deletes or own events, or the writes of a closing topic. */
@@ -49,34 +58,35 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         if ((keepsEvents || topic.hasDeletedLastingValue()) && !isReplaced()) {
             List<NodeId> holders = unconfirmedHolders();
             return (discovery.isDiscovering() || !holders.isEmpty())
-                    && catchUp.origins().anyMatch(origin -> !holders.contains(origin.life()));
+                    && catchUp.origins().anyMatch(origin -> !isLeftTo(origin.life(), holders));
         }
         // A node does not announce that it closes a topic, so other new nodes may be doing the same.
         return isTopicClosing
                 && topic.hasWritten()
                 && discovery.isDiscovering()
-                && keepersOf(topic).noneMatch(discovery::isFirstEstablishedReporter);
+                && keepers().noneMatch(discovery::isFirstEstablishedReporter);
     }
 
     private boolean isReplaced() {
-        return keepersOf(topic).anyMatch(member -> catchUp.isDone(member) && members.isStaying(member));
+        return keepers().anyMatch(member -> catchUp.isDone(member) && members.isStaying(member));
     }
 
     /** Readers count only until some holder has confirmed. */
-    private List<NodeId> unconfirmedHolders() {
-        List<NodeId> holders = topic.recipients().all();
-        return (holders.stream().anyMatch(catchUp::isDone) ? keepersOf(topic) : holders.stream())
+    List<NodeId> unconfirmedHolders() {
+        return (catchUp.holders().anyMatch(catchUp::isDone) ? keepers() : catchUp.holders())
                 .filter(member -> !catchUp.isDone(member) && !members.isLeaving(member))
                 .toList();
     }
 
     /** Returns whether lasting values leave the cluster with this node, because no keeper stays. */
-    static boolean isLost(OpenTopic topic, QuorumMembers members) {
-        return keepersOf(topic).allMatch(members::isLeaving) && !topic.config().isDurable() && hasLastingValues(topic);
+    static boolean isLost(OpenTopic topic, Stream<NodeId> holders, QuorumMembers members) {
+        return holders.filter(member -> canKeep(member, topic)).allMatch(members::isLeaving)
+                && !topic.config().isDurable()
+                && hasLastingValues(topic);
     }
 
-    private static Stream<NodeId> keepersOf(OpenTopic topic) {
-        return topic.recipients().all().stream().filter(member -> canKeep(member, topic));
+    private Stream<NodeId> keepers() {
+        return catchUp.holders().filter(member -> canKeep(member, topic));
     }
 
     /** A reader cannot replace a writer. */
