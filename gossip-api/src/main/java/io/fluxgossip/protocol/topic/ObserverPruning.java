@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One member may only be behind. So when a digest lacks writes of another node, all connected holders are compared
  * twice, and the history is cut back only as far as all of them lack it. The first comparison fetches the writes that
  * may have superseded those. If some holders are not connected, the others first get 30 s to fetch the writes from
- * them. Writes that a member's digest covers are removed when repairs with all connected writers find that
+ * them. Writes that a member's digest covers are removed when repairs with several writers find that
  * they lack them.
  */
 public final class ObserverPruning {
@@ -30,6 +30,9 @@ public final class ObserverPruning {
     private static final long DOUBT_MILLIS = 5_000;
 
     private static final int COMPARISONS = 2;
+
+    /** Largest number of members that confirm the finding of a repair, each with a sketch. */
+    private static final int MAX_WITNESSES = 8;
 
     /** Time for which a write must have been lacked, so that a member that has just started can fetch it. */
     private static final long CONNECTED_MILLIS = 3_000;
@@ -49,7 +52,7 @@ public final class ObserverPruning {
     /** The writes that repairs have not found on members whose digests cover them. */
     private final Set<Version> lackedWrites = new SparseSet<>();
 
-    /** The members that have confirmed the lack of {@link #lackedWrites}, or that cannot be compared. */
+    /** The members that have yet to confirm the lack of {@link #lackedWrites}. */
     private final Set<NodeId> witnesses = new SparseSet<>();
 
     ObserverPruning(CoreContext context, OpenTopic topic) {
@@ -153,23 +156,22 @@ public final class ObserverPruning {
      */
     public List<NodeId> onLacked(NodeId member, Set<Version> lacked, List<NodeId> writers) {
         if (holdsLackedWrite()) {
+            boolean wasAsked = witnesses.contains(member);
             lackedWrites.retainAll(lacked);
             onNoObjection(member, writers);
-            return List.of();
+            return wasAsked || lackedWrites.isEmpty() ? List.of() : List.copyOf(witnesses);
         }
         witnesses.clear();
+        writers.stream().limit(MAX_WITNESSES).forEach(witnesses::add);
         lackedWrites.clear();
         lacked.stream().filter(topic.replica()::containsVersion).forEach(lackedWrites::add);
-        return lackedWrites.isEmpty() ? List.of() : writers;
+        return lackedWrites.isEmpty() ? List.of() : List.copyOf(witnesses);
     }
 
-    /** Records a member that has not shown the lacked writes, and removes them if it was the last of the writers. */
+    /** Records a member that has not shown the lacked writes, and removes them if it was the last witness. */
     public void onNoObjection(NodeId member, List<NodeId> writers) {
-        if (lackedWrites.isEmpty()) {
-            return;
-        }
-        witnesses.add(member);
-        if (witnesses.containsAll(writers)) {
+        witnesses.removeIf(witness -> witness.equals(member) || !writers.contains(witness));
+        if (witnesses.isEmpty()) {
             lackedWrites.forEach(
                     version -> report(topic.replica().discard(version).stream().toList()));
             lackedWrites.clear();
@@ -185,7 +187,7 @@ public final class ObserverPruning {
 
     /** Whether a member has yet to show whether it lacks the same writes as another one. */
     public boolean needsSketchOf(NodeId member) {
-        return holdsLackedWrite() && !witnesses.contains(member);
+        return witnesses.contains(member) && holdsLackedWrite();
     }
 
     private boolean holdsLackedWrite() {
