@@ -85,7 +85,9 @@ public interface Topic<K, V> extends ReadableTopic<K, V> {
      * <p>When the stream completes, fails or is cancelled, the value of the key loses its owner and expires after
      * {@code grace}, also on a node that is overloaded or full. That happens only if this node still owns the key, and
      * no later subscription has tracked it. <b>Nothing is restored: any later write wins,</b> once this node has
-     * received it. So give each subscription a key of its own.
+     * received it. So give each subscription a key of its own. Change the value on this node with
+     * {@code update(key, old -> old == null ? null : changed)}, which keeps the owner. After a plain {@link #put} the
+     * value stays for ever, and the log warns of that once for each topic.
      *
      * <p>If the node or the topic is closed or held back first, the value stays until the node ends. For a grace period
      * at a shutdown, call {@link GossipNode#completeStreams} before {@link GossipNode#leave()}, as Spring Boot does.

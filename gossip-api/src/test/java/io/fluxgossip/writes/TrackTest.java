@@ -12,6 +12,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Mode;
@@ -283,5 +284,25 @@ class TrackTest {
         cluster.advance(ofMinutes(1));
 
         assertThat(there.get("k")).isEqualTo("v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void putOverTrackedValuesWarnsOnceAndUpdateKeepsTheOwner(boolean isPut) {
+        Topic<String, String> cursors = node.topic(TopicSpec.of("cursors-" + isPut, Codec.utf8(), Codec.utf8()));
+        try (LogLines log = new LogLines()) {
+            for (String key : List.of("a", "b")) {
+                Mono<?> move =
+                        isPut ? cursors.put(key, "moved") : cursors.update(key, old -> old == null ? null : "moved");
+                cursors.track(key, "start", GRACE, move).subscribe();
+            }
+            cluster.advance(ofSeconds(5));
+            assertThat(cursors.snapshot().values()).containsExactly("moved", "moved");
+            cluster.advance(GRACE);
+
+            assertThat(cursors.size()).isEqualTo(isPut ? 2 : 0);
+            assertThat(log.count("tracked value of topic '" + cursors.name(), "update"))
+                    .isEqualTo(isPut ? 1 : 0);
+        }
     }
 }

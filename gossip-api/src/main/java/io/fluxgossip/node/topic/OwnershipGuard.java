@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/** Reports or refuses an {@code update} that would take a value from its owner. Safe for any thread. */
+/** Reports writes that take a value from its owner, or refuses such an {@code update}. Safe for any thread. */
 public final class OwnershipGuard {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
@@ -17,6 +17,7 @@ public final class OwnershipGuard {
     private final String topic;
     private final boolean isStrict;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfTracked = new AtomicBoolean();
 
     public OwnershipGuard(NodeId self, String topic, boolean isStrict) {
         this.self = self;
@@ -36,6 +37,17 @@ public final class OwnershipGuard {
         }
         if (!hasWarned.getAndSet(true)) {
             LOG.warn("{}: {}", self.name(), describe(held));
+        }
+    }
+
+    /** Warns once if the key of a stream that has ended has a value with neither owner nor lifetime. */
+    void checkEndOfTracked(@Nullable Entry held) {
+        if (held != null && held.isShown() && !held.expires() && !hasWarnedOfTracked.getAndSet(true)) {
+            LOG.warn(
+                    "{}: a tracked value of topic '{}' stays for ever, since a put has taken its owner away. Change"
+                            + " tracked values with update, on the node that tracks them",
+                    self.name(),
+                    topic);
         }
     }
 

@@ -36,15 +36,17 @@ final class TrackedKeys {
     private final TopicWriter writer;
     private final Replica replica;
     private final Scheduler delivery;
+    private final OwnershipGuard ownership;
     private final OneTimeSignal streamsCompleted = new OneTimeSignal();
 
     /** The subscription that has written each key last. */
     private final Map<Bytes, Claim> claims = new ConcurrentHashMap<>();
 
-    TrackedKeys(TopicWriter writer, Replica replica, Scheduler delivery) {
+    TrackedKeys(TopicWriter writer, Replica replica, Scheduler delivery, OwnershipGuard ownership) {
         this.writer = writer;
         this.replica = replica;
         this.delivery = delivery;
+        this.ownership = ownership;
     }
 
     /** @param grace the lifetime of the value after the subscription; null to delete it */
@@ -103,6 +105,7 @@ final class TrackedKeys {
             boolean wasLast = claims.remove(write.key(), this);
             Entry held = replica.get(write.key());
             if (!wasLast || held == null || !isOwnedHere(held)) {
+                ownership.checkEndOfTracked(held);
                 return false;
             }
             writer.apply(new PendingWrite(write.key(), grace == null ? null : held.value(), grace, null));

@@ -43,7 +43,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
         super(parts, services, /* merged= */ null);
         this.members = members;
         this.ownership = ownership;
-        this.tracked = new TrackedKeys(topicWriter, replica, loop.delivery());
+        this.tracked = new TrackedKeys(topicWriter, replica, loop.delivery(), ownership);
     }
 
     @Override
