@@ -17,10 +17,12 @@ import io.netty.resolver.dns.DnsServerAddressStreamProvider;
 import io.netty.resolver.dns.DnsServerAddressStreamProviders;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.netty.resources.LoopResources;
@@ -100,10 +102,12 @@ public final class DnsSeeds {
     private static Mono<List<Address>> resolve(DnsNameResolver resolver, String name) {
         return Mono.<List<Address>>create(sink -> resolver.resolveAll(new DefaultDnsQuestion(name, DnsRecordType.SRV))
                         .addListener((Future<List<DnsRecord>> records) -> {
-                            if (records.isSuccess()) {
-                                sink.success(parseAndRelease(records.getNow()));
-                            } else {
+                            try {
+                                sink.success(parseAndRelease(records.get()));
+                            } catch (ExecutionException failed) {
                                 sink.error(records.cause());
+                            } catch (RuntimeException unreadable) {
+                                sink.error(new IOException("unreadable SRV record of " + name, unreadable));
                             }
                         }))
                 .filter(found -> !found.isEmpty());
@@ -129,7 +133,8 @@ public final class DnsSeeds {
      */
     private static Optional<Address> parseAddress(ByteBuf content) {
         int port = content.getUnsignedShort(content.readerIndex() + PORT_OFFSET);
-        ByteBuf target = content.slice(content.readerIndex() + TARGET_OFFSET, content.readableBytes() - TARGET_OFFSET);
+        // A slice would not do, since a compressed name refers to a position in the whole message.
+        ByteBuf target = content.duplicate().skipBytes(TARGET_OFFSET);
         String host = DefaultDnsRecordDecoder.decodeName(target);
         String hostWithoutDot = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         return port == 0 || hostWithoutDot.isEmpty()

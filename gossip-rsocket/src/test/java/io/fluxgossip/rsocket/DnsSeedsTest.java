@@ -24,10 +24,15 @@ import io.netty.resolver.dns.SingletonDnsServerAddressStreamProvider;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
@@ -43,6 +48,9 @@ class DnsSeedsTest {
     private static final String ROOT = ".";
 
     private List<Address> targets = List.of();
+
+    /** The content of the only record of each of the next answers. */
+    private final Queue<byte[]> rawRecords = new ConcurrentLinkedQueue<>();
 
     private final Connection server = UdpServer.create()
             .host("127.0.0.1")
@@ -64,7 +72,12 @@ class DnsSeedsTest {
             response.addRecord(DnsSection.QUESTION, question);
             boolean known = question.name().equals(NAME) && question.type().equals(DnsRecordType.SRV);
             response.setCode(known ? DnsResponseCode.NOERROR : DnsResponseCode.NXDOMAIN);
-            if (known) {
+            if (known && !rawRecords.isEmpty()) {
+                response.addRecord(
+                        DnsSection.ANSWER,
+                        new DefaultDnsRawRecord(
+                                NAME, DnsRecordType.SRV, 5, Unpooled.wrappedBuffer(rawRecords.remove())));
+            } else if (known) {
                 targets.forEach(target -> response.addRecord(
                         DnsSection.ANSWER, new DefaultDnsRawRecord(NAME, DnsRecordType.SRV, 5, srv(target))));
             }
@@ -153,5 +166,22 @@ class DnsSeedsTest {
                 .blockFirst(LIMIT);
 
         assertThat(thread).startsWith("gossip-io");
+    }
+
+    @Test
+    void compressedTargetIsRead() {
+        // Port 7400, the label "a", and a pointer to "shop.test" in the question
+        rawRecords.add(HexFormat.of().parseHex("000000001ce80161c019"));
+
+        assertThat(seeds(NAME).addresses().blockFirst(LIMIT)).containsExactly(new Address("a.shop.test", 7_400));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"00", "000000001ce80561", "000000001ce8cfff"})
+    void unreadableAnswerIsFollowedByAnotherLookup(String record) {
+        rawRecords.add(HexFormat.of().parseHex(record));
+        targets = List.of(new Address("shop-0.shop.test", 7_400));
+
+        assertThat(seeds(NAME).addresses().blockFirst(LIMIT)).isEqualTo(targets);
     }
 }
