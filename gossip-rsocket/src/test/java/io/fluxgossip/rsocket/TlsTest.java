@@ -14,6 +14,8 @@ import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.tls.Credentials;
 import io.fluxgossip.rsocket.tls.Tls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
@@ -147,5 +149,28 @@ class TlsTest {
                         .gauge()
                         .value())
                 .isGreaterThan(300);
+    }
+
+    @Test
+    void storeOfOneKeyIsItsOwnTrustStoreOnlyIfThatIsSelfSigned() throws Exception {
+        char[] password = "changeit".toCharArray();
+        X509Bundle selfSigned = new CertificateBuilder()
+                .subject("CN=*.shop")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        KeyStore own = storeOfKey(selfSigned, password);
+        KeyStore signed = storeOfKey(authority.issue("a"), password);
+
+        Tls tls = Tls.keyStore(own, password, own);
+        assertReplicate(cluster.start("a.shop", spec -> spec.tls(tls)), cluster.start("b.shop", spec -> spec.tls(tls)));
+        assertThatThrownBy(() -> Credentials.of(signed, password, signed))
+                .hasMessageContaining("no certificate authority");
+    }
+
+    private static KeyStore storeOfKey(X509Bundle bundle, char[] password) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("key", bundle.getKeyPair().getPrivate(), password, bundle.getCertificatePath());
+        return store;
     }
 }

@@ -40,7 +40,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
      *
      * @param own must contain exactly one private key, with its certificate chain
      * @param password the password of that key
-     * @param trusted its trusted certificate entries are the authorities; may be the same store as {@code own}
+     * @param trusted its trusted certificate entries are the authorities, or if it has none, the self-signed
+     *     certificates of its keys; may be the same store as {@code own}
      */
     public static Credentials of(KeyStore own, char[] password, KeyStore trusted) {
         try {
@@ -67,12 +68,16 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
 
     private static List<X509Certificate> authorities(KeyStore store) throws GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
+        List<X509Certificate> selfSigned = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {
             if (store.isCertificateEntry(alias)) {
                 found.addAll(certificates(store.getCertificate(alias)));
+            } else if (store.getCertificate(alias) instanceof X509Certificate own
+                    && own.getIssuerX500Principal().equals(own.getSubjectX500Principal())) {
+                selfSigned.add(own);
             }
         }
-        return found;
+        return found.isEmpty() ? selfSigned : found;
     }
 
     private static List<X509Certificate> certificates(Certificate... certificates) {
