@@ -2,12 +2,14 @@ package io.fluxgossip.rsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipMeter;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.MemberEvent;
 import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -278,5 +280,31 @@ class TlsRotationTest {
                 .tag("node", member.name())
                 .functionCounter()
                 .count();
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Only this handle shows the allocator that a channel really uses.
+    void bothEndsOfAConnectionReadIntoBuffersOfAtLeast4Kilobytes() {
+        List<Member> both = List.of(start("a"), start("b"));
+        Cluster.awaitMet(both.get(0).node(), "b");
+        Cluster.awaitMet(both.get(1).node(), "a");
+        for (int number = 0; number < 50; number++) {
+            both.get(0)
+                    .topic()
+                    .put("k", "v", Put.heldBy(Ack.all(), Cluster.LIMIT))
+                    .delaySubscription(both.get(1).topic().ready())
+                    .block(Cluster.LIMIT);
+        }
+
+        for (Member member : both) {
+            assertThat(member.transport().links())
+                    .isNotEmpty()
+                    .allMatch(link -> link.socket()
+                                    .channel()
+                                    .unsafe()
+                                    .recvBufAllocHandle()
+                                    .guess()
+                            >= 4_096);
+        }
     }
 }
