@@ -50,6 +50,7 @@ public interface GossipNode extends Disposable, AutoCloseable {
      * @throws IllegalArgumentException if the topic is open with another spec, or its entries may be larger than the
      *     largest message of the transport
      * @throws io.fluxgossip.model.NodeClosedException if the node has been closed
+     * @throws io.fluxgossip.model.TopicClosedException while a {@code leave} of this topic is in progress
      */
     <K, V> Topic<K, V> topic(TopicSpec<K, V> spec);
 
@@ -60,6 +61,7 @@ public interface GossipNode extends Disposable, AutoCloseable {
      * @throws IllegalArgumentException if the topic is open with another spec, or its entries may be larger than the
      *     largest message of the transport
      * @throws io.fluxgossip.model.NodeClosedException if the node has been closed
+     * @throws io.fluxgossip.model.TopicClosedException while a {@code leave} of this topic is in progress
      */
     <T> T topic(MergingSpec<T> spec);
 
@@ -69,6 +71,7 @@ public interface GossipNode extends Disposable, AutoCloseable {
      * @throws IllegalArgumentException if the topic is open with another spec, its mode is too slow for {@link
      *     EventSpec#keep}, or its events may be larger than the largest message of the transport
      * @throws io.fluxgossip.model.NodeClosedException if the node has been closed
+     * @throws io.fluxgossip.model.TopicClosedException while a {@code leave} of this topic is in progress
      */
     default <T> EventTopic<T> topic(EventSpec<T> spec) {
         throw new UnsupportedOperationException("this node cannot open event topics");

@@ -3,7 +3,10 @@ package io.fluxgossip.access;
 import io.fluxgossip.Codec;
 import io.fluxgossip.codec.EventCodec;
 import io.fluxgossip.model.Lease;
+import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.merge.MergeSettings;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +29,34 @@ public record SpecParts<K, V>(
     }
 
     /**
-     * Names the part in which two unequal specs differ, for an error message. Printing both specs would not be enough,
-     * since different codecs or functions may have the same text.
+     * Names the settings in which two unequal specs differ, for an error message. Printing both specs would not be
+     * enough, since different codecs or functions may have the same text.
      */
-    public String difference(SpecParts<?, ?> other) {
-        if (!keys.equals(other.keys)) {
-            return "the codec of the keys";
-        }
-        if (!values.equals(other.values)) {
-            return "the codec of the values, or its mapper or merge function. Keep the spec in a constant";
-        }
-        return "how they treat what cannot be read, or merge";
+    public String difference(TopicConfig config, SpecParts<?, ?> other, TopicConfig otherConfig) {
+        Map<String, @Nullable Object> differing = settings(config);
+        differing.entrySet().removeAll(other.settings(otherConfig).entrySet());
+        return String.join(", and in ", differing.keySet()) + ". Keep the spec in a constant";
+    }
+
+    private Map<String, @Nullable Object> settings(TopicConfig config) {
+        Map<String, @Nullable Object> byName = new LinkedHashMap<>();
+        byName.put("mode", config.mode());
+        byName.put("dissemination", config.dissemination());
+        byName.put("reconciliation", config.reconciliation());
+        byName.put("exchanges", config.exchanges());
+        byName.put("topology", config.topology());
+        byName.put("tombstoneTtl", config.tombstoneTtl());
+        byName.put("maxKeys", config.limits().maxKeys());
+        byName.put("maxEntryBytes", config.limits().maxEntryBytes());
+        byName.put("maxTombstones", config.limits().maxTombstones());
+        byName.put("maxBytes", config.limits().maxBytes());
+        byName.put("durable", config.fsync());
+        byName.put("partial", config.isPartial());
+        byName.put("failOnUnreadable", failsOnUnreadable);
+        byName.put(isOfEvents() ? "keep" : "expiring", lease);
+        byName.put("how writes merge and end", merging);
+        byName.put("the codec of the keys", keys);
+        byName.put("the codec of the values, or its mapper or merge function", values);
+        return byName;
     }
 }

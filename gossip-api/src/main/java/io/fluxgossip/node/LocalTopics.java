@@ -187,12 +187,10 @@ public final class LocalTopics {
         }
     }
 
-    /** Describes in what two specs differ, for an error message. */
+    /** Names the settings in which two specs differ, for an error message. */
     private static String difference(TopicSpec<?, ?> one, TopicSpec<?, ?> other) {
         SpecParts<?, ?> parts = Access.parts(one, SpecParts.class);
-        return one.config().equals(other.config())
-                ? parts.difference(Access.parts(other, SpecParts.class))
-                : "their settings";
+        return parts.difference(one.config(), Access.parts(other, SpecParts.class), other.config());
     }
 
     /** Rejects a topic whose largest entry would not fit into a message of the transport. */

@@ -41,9 +41,10 @@ final class Pem {
 
     private static List<X509Certificate> certificates(Path file) {
         List<X509Certificate> found = new ArrayList<>();
+        List<MatchResult> blocks = blocks(read(file), "CERTIFICATE");
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (MatchResult block : blocks(file, "CERTIFICATE")) {
+            for (MatchResult block : blocks) {
                 found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(decode(block))));
             }
         } catch (GeneralSecurityException | IllegalArgumentException broken) {
@@ -56,11 +57,16 @@ final class Pem {
     }
 
     private static PrivateKey key(Path file, PublicKey publicKey) {
-        MatchResult block = blocks(file, "PRIVATE KEY").stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(file + " holds no private key in PEM format"));
-        if (block.group(1).startsWith("ENCRYPTED")) {
-            throw new IllegalArgumentException(file + " holds an encrypted key; use a key store for that");
+        String text = read(file);
+        MatchResult block = blocks(text, "PRIVATE KEY").stream().findFirst().orElse(null);
+        if (block == null
+                ? text.contains("Proc-Type: 4,ENCRYPTED")
+                : block.group(1).startsWith("ENCRYPTED")) {
+            throw new IllegalArgumentException(file + " holds an encrypted key; use a key store for that, or decrypt"
+                    + " it with: openssl pkey -in FILE -out NEW_FILE");
+        }
+        if (block == null) {
+            throw new IllegalArgumentException(file + " holds no private key in PEM format");
         }
         try {
             byte[] bytes = block.group(1).equals("PRIVATE KEY") ? decode(block) : toPkcs8(decode(block), publicKey);
@@ -74,13 +80,20 @@ final class Pem {
     /**
      * Returns the blocks whose label ends with {@code kind}. Group 1 of each is the label, and group 2 the Base64 text.
      */
-    private static List<MatchResult> blocks(Path file, String kind) {
+    private static List<MatchResult> blocks(String text, String kind) {
+        return BLOCK.matcher(text)
+                .results()
+                .filter(block -> block.group(1).endsWith(kind))
+                .toList();
+    }
+
+    private static String read(Path file) {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-            return BLOCK.matcher(text)
-                    .results()
-                    .filter(block -> block.group(1).endsWith(kind))
-                    .toList();
+            if (!text.contains("BEGIN") && text.contains("B\0E\0G\0I\0N")) {
+                throw new IllegalArgumentException(file + " is encoded in UTF-16; save it as ASCII or UTF-8");
+            }
+            return text;
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(
                     file + " cannot be read (" + unreadable.getClass().getSimpleName() + ")", unreadable);

@@ -87,7 +87,9 @@ final class KeyNames {
         return encode(key, type -> {
             if (warnedOf.add(type)) {
                 LOG.warn(
-                        "an eviction from cache '{}' clears all its entries on the other instances, since a {} in its key cannot be sent. Use text, numbers, enums, dates, or records of these",
+                        "an eviction from cache '{}' clears all its entries on the other instances, since a {} in its"
+                                + " key cannot be sent. Use text, numbers, enums, UUID, Instant, LocalDate,"
+                                + " LocalDateTime, or records of these",
                         cache,
                         type.getName());
             }

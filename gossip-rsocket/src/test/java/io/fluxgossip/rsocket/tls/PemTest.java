@@ -7,6 +7,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading PEM files in the formats of various tools. */
 class PemTest {
@@ -88,5 +90,29 @@ class PemTest {
                 .hasMessageContaining("tls.key holds no private key for its certificate");
         assertThatThrownBy(() -> read(bundle, bundle.getCertificatePEM()))
                 .hasMessageContaining("tls.key holds no private key in PEM format");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    void fileInUtf16IsRefusedForThat(Charset charset) throws Exception {
+        X509Bundle bundle = shared(Algorithm.ecp256);
+        String both = bundle.getCertificatePEM() + bundle.getPrivateKeyPEM();
+        Path good = file("good.pem", both);
+        Path wide = Files.writeString(folder.resolve("wide.pem"), both, charset);
+
+        String message = wide + " is encoded in UTF-16; save it as ASCII or UTF-8";
+        assertThatThrownBy(() -> Pem.credentials(good, wide, good)).hasMessage(message);
+        assertThatThrownBy(() -> Pem.credentials(wide, good, good)).hasMessage(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void traditionalEncryptedKeyIsRefusedForThat(String label) {
+        String key =
+                "-----BEGIN " + label + " PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n"
+                        + "-----END " + label + " PRIVATE KEY-----\n";
+
+        assertThatThrownBy(() -> read(shared(Algorithm.ecp256), key))
+                .hasMessageContainingAll("holds an encrypted key", "openssl pkey");
     }
 }
