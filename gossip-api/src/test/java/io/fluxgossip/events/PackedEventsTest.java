@@ -35,6 +35,7 @@ class PackedEventsTest {
     private static final EventSpec<String> TICKS = TopicSpec.events("ticks", Codec.utf8());
     private static final Duration LIMIT = ofSeconds(60);
 
+    /** A payload that a text cannot be read as. */
     record Order(int number) {}
 
     /** Some payloads are empty, and some are too large to be packed. */

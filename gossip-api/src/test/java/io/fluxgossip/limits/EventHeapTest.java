@@ -170,8 +170,11 @@ class EventHeapTest {
         }
     }
 
+    /** Events a second, and their sizes. One in a hundred has the rare size. */
+    private record Shape(int rate, int usualBytes, int rareBytes) {}
+
     private static void noSizeExceedsTheCharge(SimulatedCluster cluster) {
-        record Shape(int rate, int usualBytes, int rareBytes) {}
+
         List<EventTopic<String>> topics = open(cluster, 10);
         long before = LiveHeap.bytes();
         for (Shape shape : List.of(
@@ -196,15 +199,15 @@ class EventHeapTest {
 
     private static void restampedEventsAreKeptOnce(SimulatedCluster cluster) {
         List<EventTopic<String>> topics = cluster.topics(TICKS.keep(ofMinutes(30)));
-cluster.add("n2");
+        cluster.add("n2");
         cluster.setClock("n1", ofMinutes(10));
-cluster.setClock("n2", ofMinutes(10));
+        cluster.setClock("n2", ofMinutes(10));
         cluster.advance(ofMinutes(1));
         long before = LiveHeap.bytes();
         publish(cluster, topics, 1, 20_000, number -> KILOBYTE);
         NodeId writer = Internals.replicaOf(topics.get(0)).writer();
         cluster.setClock("n1", Duration.ZERO);
-cluster.setClock("n2", Duration.ZERO);
+        cluster.setClock("n2", Duration.ZERO);
         publish(cluster, topics, 60, 1, number -> "");
         assertThat(Internals.replicaOf(topics.get(0)).writer()).isNotEqualTo(writer);
         assertThat(topics.get(0).size()).isEqualTo(20_060);

@@ -288,7 +288,7 @@ class LastCopyTest {
             service.topic(TopicSpec.events("own events", Codec.utf8()).keep(ofMinutes(10)))
                     .publish("e")
                     .block();
-            split.advance(ofSeconds(120));
+            split.advance(ofMinutes(2));
 
             assertThat(Distances.timeOf(split, service.leave(ofSeconds(30)))).isLessThan(ofSeconds(3));
         }

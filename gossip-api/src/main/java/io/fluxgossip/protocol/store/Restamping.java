@@ -70,8 +70,7 @@ final class Restamping {
      * @param leaseMillis the time on the clock for lifetimes
      */
     List<Update> moveWrites(@Nullable NodeId abandonedOrigin, long leaseMillis) {
-        // Only the keys are collected, so that packed events are not all unpacked while their chunks still exist.
-        record Move(Bytes key, long preferred, Version version) {}
+
         keyIndex.stream()
                 .filter(entry ->
                         entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin))
@@ -91,6 +90,9 @@ final class Restamping {
         keyIndex.histories().cover(newHistory, 0, lastAssigned);
         return updates;
     }
+
+    /** An entry to move, without its value: packed events must not all be unpacked while their chunks exist. */
+    private record Move(Bytes key, long preferred, Version version) {}
 
     private long corrected(long futureTimestamp) {
         return Math.min(maxTimestamp, futureTimestamp - earlierBy);

@@ -5,7 +5,6 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.NodeId;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -133,9 +132,11 @@ public final class EventChunk {
         int header = index * HEADER_BYTES;
         ByteBuffer key = ByteBuffer.allocate(firstKey.size());
         prefix.writeTo(key);
+        byte[] value = new byte[valueStart(bytes, index - 1) - valueStart(bytes, index)];
+        bytes.get(valueStart(bytes, index), value);
         return new Entry(
                 Bytes.wrap(key.putLong(bytes.getLong(header + NUMBER)).array()),
-                Bytes.wrap(Arrays.copyOfRange(bytes.array(), valueStart(bytes, index), valueStart(bytes, index - 1))),
+                Bytes.wrap(value),
                 bytes.getLong(header + TIMESTAMP),
                 origin,
                 new Lease(ttlMillis, bytes.getLong(header + END_MILLIS)),
