@@ -144,7 +144,7 @@ public final class Main {
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
                 case SITUATIONS, SUSTAINED -> {
-                    Set<Kind> kinds = section == Section.SUSTAINED ? Kind.OF_SUSTAINED : Kind.OF_SITUATIONS;
+                    Set<Kind> kinds = section == Section.SUSTAINED ? Set.of(Kind.SUSTAINED) : Kind.OF_SITUATIONS;
                     ProcessRuns runs = new ProcessRuns(inProcesses(IN_PROCESSES, out), count, 1, progress);
                     out.write(
                             section,
@@ -542,11 +542,10 @@ public final class Main {
     }
 
     private static Library library(String name) {
-        try {
-            return Library.named(name);
-        } catch (IllegalArgumentException unknown) {
+        if (Library.ALL.stream().map(Library::name).noneMatch(name::equals)) {
             throw new TypeConversionException("there is no peer '" + name + "'; choose from " + Library.ALL);
         }
+        return Library.named(name);
     }
 
     /** Returns the named libraries. Each must satisfy the condition. */
@@ -558,9 +557,14 @@ public final class Main {
         return names.stream().distinct().map(Library::named).toList();
     }
 
-    /** Returns the libraries with these names, without Redis if its server is not installed. */
+    /** Returns the libraries with these names and any baseline, without Redis if its server is not installed. */
     private static List<Library> inProcesses(List<String> names, Output out) {
-        return libraries(names, Main::isMeasuredInProcesses, out).stream()
+        List<Library> libraries = new ArrayList<>(libraries(names, Main::isMeasuredInProcesses, out));
+        Library.baselineJar().ifPresent(jar -> {
+            out.require(Files.isRegularFile(jar), "-Dbaseline.jar: there is no file '" + jar + "'");
+            libraries.add(Library.BASELINE);
+        });
+        return libraries.stream()
                 .filter(library -> !library.isRedis() || Library.redisVersion().isPresent())
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.fluxgossip.model.Mode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,9 @@ public record Library(
             "subscribers with `GossipNode.INLINE`",
             null,
             (number, port) -> FluxNode.withInlineSubscribers(number, port));
+
+    /** Another build of Flux Gossip, whose processes load the {@link #baselineJar}. */
+    public static final Library BASELINE = new Library("flux baseline", FLUX.settings, FLUX.events, FLUX.starter);
 
     public static final List<Library> ALL = List.of(
             FLUX,
@@ -110,7 +114,7 @@ public record Library(
 
     /** Returns the library with this name, or throws an {@link IllegalArgumentException}. */
     public static Library named(String name) {
-        return ALL.stream()
+        return Stream.concat(ALL.stream(), Stream.of(BASELINE))
                 .filter(library -> library.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no library '" + name + "'"));
@@ -131,10 +135,15 @@ public record Library(
      */
     public Optional<Starter> starterWithTls() {
         return switch (name) {
-            case "flux" -> Optional.of(FluxNode::withTls);
+            case "flux", "flux baseline" -> Optional.of(FluxNode::withTls);
             case "jgroups tuned" -> Optional.of(JGroupsNode::withTls);
             default -> Optional.empty();
         };
+    }
+
+    /** Returns the jar that the system property {@code baseline.jar} names; empty without that property. */
+    public static Optional<Path> baselineJar() {
+        return Optional.ofNullable(System.getProperty("baseline.jar")).map(Path::of);
     }
 
     public boolean isRedis() {

@@ -47,12 +47,7 @@ public enum Kind {
     /** Updates of a map at 20 a second. A delay ends when the writer receives a converged state with the update. */
     CONVERGED("`put` until `converged`, 20 writes/s"),
     /** Events at a steady rate, while the earlier ones expire. */
-    SUSTAINED_G1("10,000 events/s with G1"),
-    /** The events of {@link #SUSTAINED_G1}, with a collector that hardly pauses. */
-    SUSTAINED_ZGC("10,000 events/s with ZGC");
-
-    /** The kinds that keep a topic of events full. */
-    public static final Set<Kind> OF_SUSTAINED = Collections.unmodifiableSet(EnumSet.of(SUSTAINED_G1, SUSTAINED_ZGC));
+    SUSTAINED("10,000 events/s with G1");
 
     /** The kinds that measure delays and rates in a healthy cluster of any size. */
     public static final Set<Kind> OF_SPEED = Collections.unmodifiableSet(EnumSet.range(STATE, CONFIRMED));
@@ -87,14 +82,12 @@ public enum Kind {
     }
 
     boolean hasEvents() {
-        return this == EVENTS || OF_SUSTAINED.contains(this);
+        return this == EVENTS || this == SUSTAINED;
     }
 
     /** Returns the further options for each JVM of each library. */
     List<String> jvmOptions() {
-        return OF_SUSTAINED.contains(this)
-                ? List.of(this == SUSTAINED_ZGC ? "-XX:+UseZGC" : "-XX:+UseG1GC", "-Xms1g", "-Xmx1g")
-                : List.of();
+        return this == SUSTAINED ? List.of("-XX:+UseG1GC", "-Xms1g", "-Xmx1g") : List.of();
     }
 
     boolean usesArchive() {
@@ -115,14 +108,8 @@ public enum Kind {
             case FIRST_UPDATES, STALL, EIGHT_NODES, JOIN -> !library.isRedis();
             case REMOTE_READS -> library.isRedis();
             case TLS -> library.starterWithTls().isPresent();
-            case CONFIRMED,
-                    RARELY_CONFIRMED,
-                    START,
-                    ARCHIVED_START,
-                    ARCHIVED_JOIN,
-                    DECODED_READS,
-                    SUSTAINED_G1,
-                    SUSTAINED_ZGC -> library.isFlux() || library.name().startsWith("jgroups");
+            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START, ARCHIVED_JOIN, DECODED_READS, SUSTAINED ->
+                library.isFlux() || library.name().startsWith("jgroups");
             case COUNTERS, CONVERGED, JSON_READS, LIVE_MAP_READS -> library.isFlux();
         };
     }

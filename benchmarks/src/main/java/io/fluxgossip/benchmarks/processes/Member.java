@@ -84,7 +84,7 @@ final class Member {
                 yield ofState;
             }
             case JOIN, ARCHIVED_JOIN -> filled(node.state(), number == 0);
-            case EVENTS, SUSTAINED_G1, SUSTAINED_ZGC -> {
+            case EVENTS, SUSTAINED -> {
                 Node.Events events = node.events(value -> onArrived.accept(numberOf(value)));
                 yield (key, value) -> events.publish(value);
             }

@@ -109,6 +109,10 @@ final class ProcessTrial implements AutoCloseable {
         if (kind == Kind.RARELY_CONFIRMED || kind == Kind.CONVERGED) {
             // At a higher rate, only one of the two would run its code for each write.
             run(new Step(500, 25, 1));
+        } else if (kind == Kind.SUSTAINED) {
+            // The JIT compilers need 100 s of this load, which are more updates than one step can record.
+            run(new Step(500_000, 10_000, 1));
+            run(new Step(500_000, 10_000, 1));
         } else if (!kind.startsAfresh()) {
             run(firstUpdates());
         }
@@ -145,6 +149,10 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     private void startProcesses(Library library, List<String> optionsOfLast) throws IOException {
+        Jvm jvm = new Jvm(Member.class, "512m");
+        if (library.equals(Library.BASELINE)) {
+            jvm = jvm.preferring(Library.baselineJar().orElseThrow());
+        }
         String port = String.valueOf(Ports.free());
         for (int number = 0; number < nodes; number++) {
             if (kind == Kind.START || kind == Kind.ARCHIVED_START) {
@@ -154,7 +162,7 @@ final class ProcessTrial implements AutoCloseable {
                     List.of(library.name(), kind.name(), "" + number, "" + nodes, port, file.toString());
             List<String> options = new ArrayList<>(kind.jvmOptions());
             options.addAll(number == nodes - 1 ? optionsOfLast : List.of());
-            processes.add(new Jvm(Member.class, "512m").startWith(options, arguments));
+            processes.add(jvm.startWith(options, arguments));
             joinNanos = answerOf(processes.get(number));
         }
         servers = processes.get(0).children().toList();
@@ -183,7 +191,7 @@ final class ProcessTrial implements AutoCloseable {
         Map<Figure, Double> figures = new LinkedHashMap<>(
                 switch (kind) {
                     case STATE, FIRST_UPDATES, EVENTS, COUNTERS, CONFIRMED -> measureSpeed();
-                    case SUSTAINED_G1, SUSTAINED_ZGC -> measureSustained();
+                    case SUSTAINED -> measureSustained();
                     case STALL -> measureStall();
                     case EIGHT_NODES -> measureCosts();
                     case TLS ->

@@ -160,7 +160,7 @@ class ProcessTrialTest {
     @ParameterizedTest
     @CsvSource({
         "flux, STALL",
-        "flux, SUSTAINED_ZGC",
+        "flux, SUSTAINED",
         "flux, TLS",
         "flux, JOIN",
         "flux, READS",
