@@ -207,6 +207,11 @@ final class FluxNode implements Node {
     }
 
     @Override
+    public int memberCount() {
+        return node.currentMembers().size() + 1;
+    }
+
+    @Override
     public void close() {
         node.dispose();
     }

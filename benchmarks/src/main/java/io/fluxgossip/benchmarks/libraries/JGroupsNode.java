@@ -33,6 +33,8 @@ final class JGroupsNode implements Node {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         TCP transport = (TCP) channel.getProtocolStack().getTransport();
         transport.setBindAddress(loopback).setBindPort(port + number);
+        // The diagnostics would join a multicast group, and take a further port for each node.
+        transport.getDiagnosticsHandler().setEnabled(false);
         TCPPING discovery = channel.getProtocolStack().findProtocol(TCPPING.class);
         discovery.setInitialHosts(IntStream.rangeClosed(0, number)
                 .mapToObj(node -> new InetSocketAddress(loopback, port + node))
@@ -84,6 +86,12 @@ final class JGroupsNode implements Node {
         });
         channel.connect(NAME);
         return event -> channel.send(new BytesMessage(null, event.getBytes(UTF_8)));
+    }
+
+    @Override
+    public int memberCount() {
+        View view = channel.getView();
+        return view == null ? 0 : view.size();
     }
 
     @Override

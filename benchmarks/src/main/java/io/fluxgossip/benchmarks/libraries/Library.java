@@ -89,6 +89,26 @@ public record Library(
                     "pub/sub with Lettuce, server on the same machine",
                     (number, port) -> new RedisNode(number, port)));
 
+    /** The systems and settings that only the clusters with many writers measure. */
+    private static final List<Library> OF_MANY_WRITERS = List.of(
+            new Library(
+                    "flux fast detection",
+                    "`Detection.probing().every(ofMillis(300))`",
+                    null,
+                    (number, port) -> new FluxNode(
+                            number,
+                            port,
+                            Mode.sync(),
+                            Dissemination.auto(),
+                            node -> node.detection(Detection.probing().every(Duration.ofMillis(300))))),
+            new Library("serf", "profile `lan`", null, (number, port) -> new SerfNode(number, port, "lan")),
+            new Library("serf local", "profile `local`", null, (number, port) -> new SerfNode(number, port, "local")),
+            new Library(
+                    "scalecube local",
+                    "`defaultLocalConfig()`",
+                    null,
+                    (number, port) -> ScaleCubeNode.local(number, port)));
+
     private static Library flux(String name, String settings, Mode mode, Dissemination dissemination) {
         return new Library(
                 name, settings, null, (number, port) -> new FluxNode(number, port, mode, dissemination, node -> node));
@@ -114,7 +134,8 @@ public record Library(
 
     /** Returns the library with this name, or throws an {@link IllegalArgumentException}. */
     public static Library named(String name) {
-        return Stream.concat(ALL.stream(), Stream.of(BASELINE))
+        return Stream.of(ALL, OF_MANY_WRITERS, List.of(BASELINE))
+                .flatMap(List::stream)
                 .filter(library -> library.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no library '" + name + "'"));
@@ -152,9 +173,17 @@ public record Library(
 
     /** Returns the version of {@code redis-server}; empty if it is not installed. */
     public static Optional<String> redisVersion() {
-        try (BufferedReader out =
-                new ProcessBuilder("redis-server", "--version").start().inputReader(StandardCharsets.UTF_8)) {
-            return out.lines().findFirst().map(line -> line.replaceAll(".* v=(\\S+).*", "$1"));
+        return firstLineOf("redis-server", "--version").map(line -> line.replaceAll(".* v=(\\S+).*", "$1"));
+    }
+
+    /** Returns the version that {@code serf} reports; empty if it is not installed. */
+    public static Optional<String> serfVersion() {
+        return firstLineOf("serf", "version");
+    }
+
+    private static Optional<String> firstLineOf(String... command) {
+        try (BufferedReader out = new ProcessBuilder(command).start().inputReader(StandardCharsets.UTF_8)) {
+            return out.lines().findFirst();
         } catch (IOException notInstalled) {
             return Optional.empty();
         }

@@ -58,6 +58,11 @@ public interface Node {
     /** Waits until the node has joined its cluster, for a library that joins in the background. */
     default void awaitReady() {}
 
+    /** Returns the number of members that this node has not declared failed or unreachable, including itself. */
+    default int memberCount() {
+        throw new UnsupportedOperationException();
+    }
+
     void close() throws Exception;
 
     /** Closes nodes concurrently, because some libraries take seconds for each. */

@@ -16,6 +16,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
@@ -137,6 +139,14 @@ final class PekkoNode implements Node {
 
     private ActorRef actor(Consumer<Object> receiver) {
         return system.actorOf(Props.create(Forwarder.class, () -> new Forwarder(receiver)));
+    }
+
+    @Override
+    public int memberCount() {
+        ClusterEvent.CurrentClusterState state = Cluster.get(system).state();
+        return state.members()
+                .count(member -> member.status().equals(MemberStatus.up())
+                        && !state.unreachable().contains(member));
     }
 
     @Override

@@ -4,12 +4,14 @@ import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.ClusterConfig;
 import io.scalecube.cluster.ClusterImpl;
 import io.scalecube.cluster.ClusterMessageHandler;
+import io.scalecube.cluster.membership.MembershipEvent;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -22,20 +24,39 @@ final class ScaleCubeNode implements Node {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, String> map = new ConcurrentHashMap<>();
+    private final AtomicInteger memberCount = new AtomicInteger(1);
     private final Cluster member;
     private volatile Consumer<String> listener = value -> {};
 
     ScaleCubeNode(int number, int port, boolean isTuned) {
+        this(
+                number,
+                port,
+                ClusterConfig.defaultConfig()
+                        .gossip(gossip -> isTuned ? gossip.gossipInterval(50).gossipFanout(4) : gossip));
+    }
+
+    /** Starts a member with ScaleCube's preset for the loopback interface. */
+    static ScaleCubeNode local(int number, int port) {
+        return new ScaleCubeNode(number, port, ClusterConfig.defaultLocalConfig());
+    }
+
+    private ScaleCubeNode(int number, int port, ClusterConfig preset) {
         List<String> seeds = number == 0 ? List.of() : List.of("127.0.0.1:" + port);
-        ClusterConfig config = ClusterConfig.defaultConfig()
-                .externalHost("127.0.0.1")
+        ClusterConfig config = preset.externalHost("127.0.0.1")
                 .memberAlias("node-" + number)
                 .transport(transport -> transport.port(number == 0 ? port : 0))
-                .membership(membership -> membership.seedMembers(seeds))
-                .gossip(gossip -> isTuned ? gossip.gossipInterval(50).gossipFanout(4) : gossip);
+                .membership(membership -> membership.seedMembers(seeds));
         member = new ClusterImpl(config)
                 .transportFactory(TcpTransportFactory::new)
                 .handler(cluster -> new ClusterMessageHandler() {
+                    @Override
+                    public void onMembershipEvent(MembershipEvent event) {
+                        if (event.isAdded() || event.isRemoved()) {
+                            memberCount.addAndGet(event.isAdded() ? 1 : -1);
+                        }
+                    }
+
                     @Override
                     public void onGossip(Message gossip) {
                         listener.accept(gossip.data());
@@ -73,6 +94,11 @@ final class ScaleCubeNode implements Node {
     @Override
     public Events events(Consumer<String> subscriber) {
         throw new UnsupportedOperationException("the gossip messages of ScaleCube are measured as state");
+    }
+
+    @Override
+    public int memberCount() {
+        return memberCount.get();
     }
 
     @Override
