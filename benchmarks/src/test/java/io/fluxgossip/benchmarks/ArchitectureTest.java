@@ -35,6 +35,7 @@ class ArchitectureTest {
             "edge",
             "endurance",
             "events",
+            "gossip",
             "jmh",
             "journal",
             "jvm",
@@ -81,6 +82,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule clustersDependOnlyOnLibrariesAndJvm = dependsOnlyOn("clusters", "libraries", "jvm");
+
+    @ArchTest
+    static final ArchRule gossipDependsOnlyOnLibrariesAndJvm = dependsOnlyOn("gossip", "libraries", "jvm");
 
     @ArchTest
     static final ArchRule simulatorDependsOnlyOnJvm = dependsOnlyOn("simulator", "jvm");

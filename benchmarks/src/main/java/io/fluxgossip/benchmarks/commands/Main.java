@@ -9,6 +9,7 @@ import io.fluxgossip.benchmarks.edge.EdgeRuns;
 import io.fluxgossip.benchmarks.endurance.Endurance;
 import io.fluxgossip.benchmarks.events.EventTrial;
 import io.fluxgossip.benchmarks.events.StalledSubscriber;
+import io.fluxgossip.benchmarks.gossip.GossipTrial;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
 import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.FigureLine;
@@ -31,6 +32,7 @@ import io.fluxgossip.benchmarks.tables.CostTables;
 import io.fluxgossip.benchmarks.tables.EdgeTables;
 import io.fluxgossip.benchmarks.tables.EnduranceTable;
 import io.fluxgossip.benchmarks.tables.EventTable;
+import io.fluxgossip.benchmarks.tables.GossipTables;
 import io.fluxgossip.benchmarks.tables.GrowthTable;
 import io.fluxgossip.benchmarks.tables.JmhTables;
 import io.fluxgossip.benchmarks.tables.JournalTable;
@@ -106,15 +108,14 @@ public final class Main {
     @Command(
             description =
                     "Rewrite sections of the benchmark page, each as soon as it is measured. All of them take about"
-                            + " 75 minutes.")
+                            + " 100 minutes.")
     void report(
             @Option(
                             names = "--section",
                             split = ",",
                             paramLabel = "<name>",
-                            description =
-                                    "Sections to rewrite: processes, sustained, situations, bursts, traffic, memory"
-                                            + " (default: all).")
+                            description = "Sections to rewrite: processes, sustained, situations, cluster16, cluster64,"
+                                    + " bursts, traffic, memory (default: all).")
                     @Nullable
                     List<Section> sections,
             @Option(names = "--quick", description = "Run one turn, with smaller sizes.") boolean quick,
@@ -128,7 +129,7 @@ public final class Main {
             @Option(
                             names = "--turns",
                             paramLabel = "<n>",
-                            description = "Turns (default: 5 for processes, otherwise 3).")
+                            description = "Turns (default: 5 for processes, otherwise 3). The clusters have one.")
                     @Nullable
                     Integer turns,
             @Mixin Output out)
@@ -139,8 +140,8 @@ public final class Main {
         Consumer<String> progress = out.start();
         for (Section section : sections == null ? List.of(Section.values()) : sections) {
             int count = quick ? 1 : Objects.requireNonNullElse(turns, section == Section.PROCESSES ? 5 : 3);
-            String arguments = "report --section " + section.name().toLowerCase(Locale.ROOT)
-                    + (quick ? " --quick" : " --turns " + count);
+            String command = "report --section " + section.name().toLowerCase(Locale.ROOT);
+            String arguments = command + (quick ? " --quick" : " --turns " + count);
             switch (section) {
                 case PROCESSES -> processes(nodes, count, null, out);
                 case SITUATIONS, SUSTAINED -> {
@@ -151,6 +152,13 @@ public final class Main {
                             arguments,
                             ProcessTables.situations(
                                     runs.measure(kinds, List.of(3)).get(0)));
+                }
+                case CLUSTER16, CLUSTER64 -> {
+                    int size = section == Section.CLUSTER16 ? 16 : 64;
+                    out.write(
+                            section,
+                            quick ? arguments : command,
+                            GossipTables.of(GossipTrial.ofAll(size, quick, progress)));
                 }
                 case BURSTS ->
                     out.write(

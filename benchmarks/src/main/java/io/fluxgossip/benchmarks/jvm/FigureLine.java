@@ -12,7 +12,7 @@ public final class FigureLine {
     }
 
     /** Adds the figure in a line to a map. Ignores other lines, such as the log of a library. */
-    static <F extends Enum<F>> void read(String line, Class<F> type, Map<F, Double> figures) {
+    public static <F extends Enum<F>> void read(String line, Class<F> type, Map<F, Double> figures) {
         for (F figure : type.getEnumConstants()) {
             if (line.startsWith(figure.name() + "=")) {
                 figures.put(figure, Double.valueOf(line.substring(line.indexOf('=') + 1)));

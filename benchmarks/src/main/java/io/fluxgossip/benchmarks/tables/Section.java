@@ -20,6 +20,8 @@ public enum Section {
     PROCESSES("From a write to the last subscriber", "JGroups,Hazelcast"),
     SUSTAINED("Events under sustained load", "JGroups"),
     SITUATIONS("Stalls, joins, reads and confirmations", "JGroups,Hazelcast"),
+    CLUSTER16("A cluster of 16 writers", "ScaleCube,Pekko,JGroups"),
+    CLUSTER64("A cluster of 64 writers", "ScaleCube,Pekko,JGroups"),
     BURSTS("Bursts", "RSocket,Reactor BOM,Netty"),
     TRAFFIC("Traffic", "JGroups,Hazelcast,Pekko,ScaleCube"),
     MEMORY("Memory and disk", "Flux Gossip");
@@ -42,17 +44,21 @@ public enum Section {
         }
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        boolean countsBytes = this == TRAFFIC || this == CLUSTER16 || this == CLUSTER64;
         String machine = Runtime.getRuntime().availableProcessors() + " cores, "
                 + processor().map(name -> name + ", ").orElse("") + NumberText.number(memory / 1e9) + " GB, "
                 + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ", Java "
                 + System.getProperty("java.version")
-                + (this == TRAFFIC && !Jvm.ISOLATES_NETWORK ? ", shared loopback interface" : "");
+                + (countsBytes && !Jvm.ISOLATES_NETWORK ? ", shared loopback interface" : "");
         String software = Stream.of(libraries.split(",", -1))
                 .map(name -> name + " " + versions.getProperty(name))
                 .collect(Collectors.joining(", "));
         if (tables.contains("`redis`")) {
             software += ", Redis " + Library.redisVersion().orElse("(unknown)") + ", Lettuce "
                     + versions.getProperty("Lettuce");
+        }
+        if (tables.contains("`serf`")) {
+            software += ", Serf " + Library.serfVersion().orElse("(unknown)");
         }
         return heading + "\n" + tables + "\n`java -jar benchmarks/target/benchmarks.jar " + arguments + "` on "
                 + machine + "; " + software + ".\n";

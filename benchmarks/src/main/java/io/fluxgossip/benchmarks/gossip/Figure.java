@@ -1,0 +1,26 @@
+package io.fluxgossip.benchmarks.gossip;
+
+/** A result of a {@link GossipTrial}. A time is infinite if its wait has timed out. */
+public enum Figure {
+    SLOW_MEDIAN("1/s: median, ms"),
+    BUSY_MEDIAN("20/s: median, ms"),
+    BUSY_LONGEST("20/s: longest, ms"),
+    BUSY_CPU("20/s: CPU, %"),
+    BYTES("20/s: bytes per update and node"),
+    MISSING("Missing deliveries, %"),
+    START("Cold start, s"),
+    IDLE_BYTES("Idle bytes per node and second"),
+    IDLE_CPU("Idle CPU, %"),
+    CRASH("Crash noticed, s"),
+    PAUSE("Pause noticed, s"),
+    FALSE_ALARMS("False alarms");
+
+    /** Stands for a time that is withheld because the cores were saturated. */
+    public static final double SATURATED = Double.NEGATIVE_INFINITY;
+
+    public final String label;
+
+    Figure(String label) {
+        this.label = label;
+    }
+}

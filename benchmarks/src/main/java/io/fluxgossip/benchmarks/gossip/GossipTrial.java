@@ -1,0 +1,266 @@
+package io.fluxgossip.benchmarks.gossip;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fluxgossip.benchmarks.jvm.FigureLine;
+import io.fluxgossip.benchmarks.jvm.Jvm;
+import io.fluxgossip.benchmarks.jvm.Loopback;
+import io.fluxgossip.benchmarks.jvm.Ports;
+import io.fluxgossip.benchmarks.libraries.Library;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Measures one cluster in which all members write. The last two nodes have a {@link Host} each, so that one can crash
+ * and one can pause, and the others share one. Each child process ends when its stdin does, so none outlives the trial.
+ */
+public final class GossipTrial {
+
+    /** Longest wait until all nodes agree on the members. */
+    public static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Time after the last write of a load at which a delivery counts as missing. */
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Percentage of all cores from which on they count as saturated. */
+    private static final double SATURATED_PERCENT = 80;
+
+    /** Writes per second of the busy load, of all nodes together. */
+    private static final int BUSY_RATE = 20;
+
+    /** The optimizing compiler would occupy the cores for longer than a trial takes. */
+    private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
+    /** A script that stops processes, and kills them when its stdin ends, since they cannot notice that themselves. */
+    private static final String PAUSE = "trap '' HUP INT TERM; kill -STOP %1$s; read end; kill -KILL %1$s";
+
+    private final List<Process> hosts = new ArrayList<>();
+    private final Observations observations;
+    private final int nodes;
+    private final int shortening;
+    private int written;
+
+    /** The time, and the CPU time and traffic of the cluster until then. */
+    private record Usage(long nanos, long cpuNanos, double bytes) {
+
+        Usage since(Usage before) {
+            return new Usage(nanos - before.nanos, cpuNanos - before.cpuNanos, bytes - before.bytes);
+        }
+
+        double cpuPercent() {
+            return 100.0 * cpuNanos / nanos / Runtime.getRuntime().availableProcessors();
+        }
+
+        double unlessSaturated(double time) {
+            return cpuPercent() >= SATURATED_PERCENT ? Figure.SATURATED : time;
+        }
+    }
+
+    /** The usage while some updates were written, their delays in ascending order, and their missing deliveries. */
+    private record Load(Usage usage, List<Double> millis, int missing) {
+
+        double percentile(int percent) {
+            return usage.unlessSaturated(millis.get((millis.size() - 1) * percent / 100));
+        }
+    }
+
+    private GossipTrial(int nodes, int shortening) {
+        this.nodes = nodes;
+        this.shortening = shortening;
+        observations = new Observations(nodes);
+    }
+
+    /** Measures each system once, in a new JVM. Leaves Serf out if it is not installed. */
+    public static Map<Library, Map<Figure, Double>> ofAll(int nodes, boolean quick, Consumer<String> progress)
+            throws IOException {
+        Map<Library, Map<Figure, Double>> results = new LinkedHashMap<>();
+        for (Library library : Library.allNamed(
+                "flux",
+                "flux fast detection",
+                "serf",
+                "serf local",
+                "scalecube",
+                "scalecube local",
+                "pekko",
+                "pekko tuned",
+                "jgroups",
+                "jgroups tuned")) {
+            if (!library.name().startsWith("serf") || Library.serfVersion().isPresent()) {
+                results.put(
+                        library,
+                        of(library, nodes, quick, line -> progress.accept(nodes + " nodes, " + library + ": " + line)));
+            }
+        }
+        return results;
+    }
+
+    private static Map<Figure, Double> of(Library library, int nodes, boolean quick, Consumer<String> progress)
+            throws IOException {
+        progress.accept("starting");
+        // Some systems need a range of ports. A namespace has a free one below those that outgoing connections use.
+        int port = Jvm.ISOLATES_NETWORK ? 20_000 : Ports.free();
+        List<String> arguments = List.of(library.name(), "" + nodes, "" + port, quick ? "10" : "1");
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        Consumer<String> lines = progress.andThen(line -> FigureLine.read(line, Figure.class, figures));
+        if (!new Jvm(GossipTrial.class, "128m").run(arguments, Duration.ofMinutes(7), lines)) {
+            progress.accept("the trial has failed or timed out");
+        }
+        return figures;
+    }
+
+    /** Arguments: library, number of nodes, port of node 0, divisor of the durations. Prints the figures. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        GossipTrial trial = new GossipTrial(Integer.parseInt(args[1]), Integer.parseInt(args[3]));
+        ProcessHandle.current().parent().ifPresent(parent -> {
+            Future<?> unused = parent.onExit().thenRun(() -> System.exit(1));
+        });
+        try {
+            if (trial.form(args[0], args[2])) {
+                trial.measureWrites(trial.measureIdle());
+                trial.measureFailures();
+            }
+        } finally {
+            trial.hosts.forEach(host -> host.destroyForcibly().onExit().join());
+        }
+    }
+
+    /** Starts the seed, and then the other nodes. Returns whether they have formed a cluster in time. */
+    private boolean form(String library, String port) throws IOException, InterruptedException {
+        for (int i = 0; i < 3; i++) {
+            Process host = new Jvm(Host.class).startWith(JVM_OPTIONS, List.of(library, port));
+            hosts.add(host);
+            new Thread(() -> host.inputReader(UTF_8).lines().forEach(observations::read)).start();
+        }
+        send(0, "start 0");
+        boolean hasFormed = awaitMembers(1);
+        if (hasFormed) {
+            IntStream.range(1, nodes).forEach(node -> send(node, "start " + node));
+            hasFormed = awaitMembers(nodes);
+        }
+        FigureLine.print(
+                Figure.START,
+                hasFormed ? (System.nanoTime() - observations.startNanos()) / 1e9 : Double.POSITIVE_INFINITY);
+        return hasFormed;
+    }
+
+    /** The 30 s span one period of Serf's full exchanges and of Flux Gossip's keepalives. */
+    private Usage measureIdle() throws InterruptedException {
+        Thread.sleep(5_000 / shortening);
+        Usage before = usage();
+        Thread.sleep(30_000 / shortening);
+        Usage idle = usage().since(before);
+        FigureLine.print(Figure.IDLE_BYTES, idle.bytes * 1e9 / idle.nanos / nodes);
+        FigureLine.print(Figure.IDLE_CPU, idle.cpuPercent());
+        return idle;
+    }
+
+    private void measureWrites(Usage idle) throws InterruptedException {
+        write(BUSY_RATE, 64); // The warm-up.
+        Load slow = write(1, 10);
+        FigureLine.print(Figure.SLOW_MEDIAN, slow.percentile(50));
+
+        Usage before = usage();
+        Load busy = write(BUSY_RATE, 100);
+        Thread.sleep(3_000 / shortening); // Gossip repeats an update after its last delivery.
+        Usage all = usage().since(before);
+        double bytes = all.bytes - idle.bytes * all.nanos / idle.nanos;
+        int deliveries = (slow.millis.size() + busy.millis.size()) * (nodes - 1);
+        FigureLine.print(Figure.BUSY_MEDIAN, busy.percentile(50));
+        FigureLine.print(Figure.BUSY_LONGEST, busy.percentile(100));
+        FigureLine.print(Figure.BUSY_CPU, busy.usage.cpuPercent());
+        FigureLine.print(Figure.BYTES, bytes > 0 ? bytes / busy.millis.size() / nodes : Double.NaN);
+        FigureLine.print(Figure.MISSING, 100.0 * (slow.missing + busy.missing) / deliveries);
+    }
+
+    /** Lets the nodes write in rotation, and waits for the deliveries. */
+    private Load write(int rate, int count) throws InterruptedException {
+        List<Integer> updates =
+                IntStream.range(written, written + count / shortening).boxed().toList();
+        written += updates.size();
+        Usage before = usage();
+        long dueNanos = before.nanos;
+        for (int update : updates) {
+            send(update % nodes, "put " + update % nodes + " " + update);
+            dueNanos += 1_000_000_000 / rate;
+            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+        }
+        Usage usage = usage().since(before);
+        await(DELIVERY_TIMEOUT, () -> updates.stream().allMatch(update -> observations.missing(update) == 0));
+        return new Load(
+                usage,
+                updates.stream().map(observations::delayMillis).sorted().toList(),
+                updates.stream().mapToInt(observations::missing).sum());
+    }
+
+    /** A failure is measured only if all nodes agree on the members before it. */
+    private void measureFailures() throws IOException, InterruptedException {
+        FigureLine.print(Figure.FALSE_ALARMS, observations.removals());
+        if (!observations.agreeOn(nodes)) {
+            return;
+        }
+        hosts.remove(2).destroyForcibly();
+        if (measureDetection(Figure.CRASH, nodes - 1)) {
+            String pids =
+                    processesOf(hosts.get(1)).map(process -> "" + process.pid()).collect(Collectors.joining(" "));
+            Process pause = new ProcessBuilder("sh", "-c", PAUSE.formatted(pids)).start();
+            measureDetection(Figure.PAUSE, nodes - 2);
+            pause.getOutputStream().close();
+            pause.waitFor();
+        }
+    }
+
+    private boolean measureDetection(Figure figure, int survivors) throws InterruptedException {
+        Usage before = usage();
+        boolean isNoticed = awaitMembers(survivors);
+        Usage usage = usage().since(before);
+        FigureLine.print(figure, usage.unlessSaturated(isNoticed ? usage.nanos / 1e9 : Double.POSITIVE_INFINITY));
+        return isNoticed;
+    }
+
+    private void send(int node, String command) {
+        Process host = hosts.get(Math.max(0, node - (nodes - 3)));
+        new PrintWriter(host.outputWriter(UTF_8), true).println(command);
+    }
+
+    private boolean awaitMembers(int count) throws InterruptedException {
+        return await(MEMBERS_TIMEOUT, () -> observations.agreeOn(count));
+    }
+
+    private static boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+        long begin = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - begin > timeout.toNanos()) {
+                return false;
+            }
+            Thread.sleep(20);
+        }
+        return true;
+    }
+
+    private Usage usage() {
+        long cpuNanos = hosts.stream()
+                .flatMap(GossipTrial::processesOf)
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toNanos)
+                .sum();
+        Loopback traffic = Loopback.now();
+        return new Usage(System.nanoTime(), cpuNanos, traffic == null ? Double.NaN : traffic.bytes());
+    }
+
+    private static Stream<ProcessHandle> processesOf(Process host) {
+        return Stream.concat(Stream.of(host.toHandle()), host.descendants());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.fluxgossip.benchmarks.gossip;
+
+import org.jspecify.annotations.NullMarked;
