@@ -11,7 +11,8 @@ on:
 permissions:
   contents: read
 
-# A new push to a pull request cancels its earlier run. Other runs are finished.
+# A new push to a pull request cancels its earlier run. For other events, a run that has started is finished, but
+# only one run waits behind it: GitHub cancels a pending run when another is queued.
 concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
@@ -25,15 +26,15 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
           cache: maven
       - run: mvn -B -ntp verify
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.os }}
           path: '**/target/surefire-reports/'
@@ -47,7 +48,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         env:
           GROUP: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'default' }}
@@ -67,19 +68,19 @@ jobs:
     timeout-minutes: 120
     steps:
       # With the whole history: the compatibility tests build the baselines from it.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       # Each stage has a cache of its own, since only the first job can save under a key. After a new baseline, the
       # stage starts from its previous cache, and builds only that baseline.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.cache/flux-gossip
           key: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-${{ hashFiles('compatibility/baselines.txt') }}
           restore-keys: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-
       - run: mkdir -p ~/.cache/flux-gossip
       # The consumers run on each of them; the last one builds.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: |
@@ -92,7 +93,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus nginx
       - run: .ci/run ${{ matrix.stage }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.stage }}
           path: '**/target/surefire-reports/'
