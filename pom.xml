@@ -531,6 +531,8 @@
               <gossip.tier>${gossip.tier}</gossip.tier>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
+            <!-- Tests and their child processes choose their collector, and a JVM refuses to start with two. -->
+            <excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</excludedEnvironmentVariables>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
             <!--
