@@ -54,18 +54,18 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Run time. The first three stand in gossip-rsocket/bom too; .ci/run compares. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <reactor.version>2025.0.9</reactor.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsr305.version>3.0.2</jsr305.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>3.1.8</jackson.version>
-    <jackson2.version>2.21.9</jackson2.version>
+    <jackson.version>3.1.10</jackson.version>
+    <jackson2.version>2.21.10</jackson2.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Optional, and built with the Reactor, Micrometer and Jackson above. -->
     <spring-boot.version>4.1.3</spring-boot.version>
@@ -100,10 +100,10 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <!-- It exists only in Netty 4.2, and also serves the tests on 4.1. -->
-    <netty-pkitesting.version>4.2.21.Final</netty-pkitesting.version>
+    <netty-pkitesting.version>4.2.22.Final</netty-pkitesting.version>
     <!-- 3.7 takes the iteration over a ConcurrentHashMap for a thread that spins. -->
     <lincheck.version>3.4</lincheck.version>
-    <blockhound.version>1.0.17.RELEASE</blockhound.version>
+    <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
 
     <!-- Gates. Error Prone 2.43 needs a newer JDK than 17; NullAway 0.13 needs a newer Error Prone. -->
@@ -113,7 +113,7 @@
 
     <!-- 1.8 and later ask for Maven 3.9. -->
     <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
-    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
+    <build-helper-maven-plugin.version>3.6.2</build-helper-maven-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
     <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
@@ -731,7 +731,7 @@
     <profile>
       <id>netty41</id>
       <properties>
-        <netty.version>4.1.141.Final</netty.version>
+        <netty.version>4.1.142.Final</netty.version>
         <reactor.version>2024.0.18</reactor.version>
         <enforcer.skip>true</enforcer.skip>
         <surefire.includes>io/fluxgossip/rsocket/**/*Test.java</surefire.includes>

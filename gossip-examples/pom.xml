@@ -181,7 +181,7 @@
         <dependency>
           <groupId>com.deque.html.axe-core</groupId>
           <artifactId>playwright</artifactId>
-          <version>4.11.0</version>
+          <version>4.11.3</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -18,7 +18,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- So that all these projects have the same; an application need not say it. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
   </properties>
 
   <dependencies>
