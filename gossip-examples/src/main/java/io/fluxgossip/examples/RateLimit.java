@@ -3,12 +3,13 @@ package io.fluxgossip.examples;
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.MergingSpec;
+import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -16,93 +17,89 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A token bucket for each client, shared by all instances: a request that any instance allows uses a token on all of
- * them.
+ * Lets each client pass a number of times in each window of the wall clock, whichever instances it asks. The instances
+ * share a counter for each client and window, which expires by itself. Thread-safe.
  *
- * <p>In any period {@code t}, all instances together allow at most {@code burst + t * perSecond} requests, plus those
- * that they allow while an update of the counter is in transit. The excess makes the bucket negative, and so delays
- * later requests.
+ * <p>One instance is exact. Several instances exceed the limit by the requests whose counts are in transit, and deduct
+ * that excess from the client's next windows. Each side of a partition allows the whole limit.
  */
 public final class RateLimit {
 
-    /** The tokens that each client has used. A counter expires after an hour without a write. */
-    static final MergingSpec<CounterTopic<String>> USED =
-            TopicSpec.counter("used", Codec.utf8()).expiring(Duration.ofHours(1));
+    private static final int MAX_KEYS = 1_000_000;
 
+    /** The requests that have passed, by window and client. */
     private final CounterTopic<String> used;
-    private final double burst;
-    private final double perSecond;
-    private final Scheduler clock;
-    private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the limiter of one instance.
-     *
-     * @param burst the number of tokens in a full bucket
-     * @param perSecond the number of tokens that are added each second
-     */
-    RateLimit(CounterTopic<String> used, int burst, double perSecond, Scheduler clock) {
-        this.used = used;
-        this.burst = burst;
-        this.perSecond = perSecond;
+    /** The excess that a window has inherited from earlier ones. A client within its limit has no entry. */
+    private final Topic<String, Long> debts;
+
+    /** The counters to which this instance is still adding, since an addition is not visible at once. */
+    private final Map<String, Pending> pending = new HashMap<>();
+
+    private final int limit;
+    private final long windowMillis;
+    private final Scheduler clock;
+
+    /** The count that a counter reaches when a number of unfinished writes have been applied. */
+    private record Pending(long count, int writes) {}
+
+    RateLimit(GossipNode node, int limit, Duration window, Scheduler clock) {
+        Duration ttl = window.multipliedBy(2); // An entry is read in its own window and in the next one.
+        this.used = node.topic(TopicSpec.counter("used", Codec.utf8())
+                .expiring(ttl)
+                .tombstoneTtl(ttl)
+                .maxKeys(MAX_KEYS));
+        this.debts = node.topic(TopicSpec.of("debts", Codec.utf8(), Codec.json(Long.class))
+                .expiring(ttl)
+                .tombstoneTtl(ttl)
+                .maxKeys(MAX_KEYS));
+        this.limit = limit;
+        this.windowMillis = window.toMillis();
         this.clock = clock;
     }
 
-    /** The token bucket of one client on this instance. Thread-safe. */
-    private final class Bucket {
-        private double tokens = burst;
-        private long count;
-        private long nanos = clock.now(TimeUnit.NANOSECONDS);
-
-        /** Requests that have taken their token here, but were not yet seen in the counter. */
-        private long uncounted;
-
-        /**
-         * Refills the bucket, deducts the tokens that other instances have used, and takes one if it can. The counter
-         * is read under the lock, since an older value would make the next call deduct the same tokens again.
-         */
-        synchronized boolean take(String client) {
-            long now = clock.now(TimeUnit.NANOSECONDS);
-            tokens = Math.min(burst, tokens + (now - nanos) * perSecond / TimeUnit.SECONDS.toNanos(1));
-            nanos = now;
-
-            long countNow = used.get(client);
-            long added = Math.max(0, countNow - count);
-            long addedHere = Math.min(added, uncounted);
-            tokens -= added - addedHere;
-            uncounted -= addedHere;
-            count = countNow;
-
-            if (tokens < 1) {
-                return false;
-            }
-            tokens--;
-            uncounted++;
-            return true;
-        }
-
-        /** Returns the token of a request that could not be counted. */
-        synchronized void giveBack() {
-            tokens++;
-            uncounted--;
-        }
-    }
-
-    /** Whether a request of this client may pass. */
+    /** Emits whether a request of this client may pass. Fails if a write does, as on a full topic. */
     Mono<Boolean> mayPass(String client) {
         return Mono.defer(() -> {
-            Bucket bucket = buckets.computeIfAbsent(client, first -> new Bucket());
-            return bucket.take(client)
-                    ? used.add(client, 1).thenReturn(true).doOnError(failure -> bucket.giveBack())
-                    : Mono.just(false);
+            long window = clock.now(TimeUnit.MILLISECONDS) / windowMillis;
+            String key = window + "/" + client;
+            String previous = (window - 1) + "/" + client;
+            long debt = Math.max(0, debtOf(previous) + used.get(previous) - limit);
+            Mono<?> recorded = debt > debtOf(key) ? debts.put(key, debt) : Mono.empty();
+            return recorded.then(count(key, limit - debt));
         });
     }
 
+    private long debtOf(String key) {
+        return Objects.requireNonNullElse(debts.get(key), 0L);
+    }
+
+    private Mono<Boolean> count(String key, long allowed) {
+        return Mono.defer(() -> reserve(key, allowed)
+                ? used.add(key, 1).thenReturn(true).doFinally(signal -> release(key))
+                : Mono.just(false));
+    }
+
+    private synchronized boolean reserve(String key, long allowed) {
+        Pending before = pending.getOrDefault(key, new Pending(0, 0));
+        long count = Math.max(before.count(), used.get(key));
+        if (count >= allowed) {
+            return false;
+        }
+        pending.put(key, new Pending(count + 1, before.writes() + 1));
+        return true;
+    }
+
+    private synchronized void release(String key) {
+        pending.computeIfPresent(
+                key, (same, before) -> before.writes() == 1 ? null : new Pending(before.count(), before.writes() - 1));
+    }
+
     private static Flux<?> serve(GossipNode node, Flux<String> lines) {
-        RateLimit limit = new RateLimit(node.topic(USED), 5, 0.5, Schedulers.parallel());
+        RateLimit limit = new RateLimit(node, 5, Duration.ofMinutes(1), Schedulers.parallel());
         return Terminal.converse(
                 lines,
-                Flux.just("type the name of a client: it may pass 5 times, and once more every 2 seconds"),
+                Flux.just("type the name of a client: it may pass 5 times in each minute"),
                 words -> limit.mayPass(words.get(0)).map(may -> may ? "passes" : "too many requests"));
     }
 

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
@@ -15,13 +21,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** A client asks all instances at once, far more often than it may. */
+/** Tests the limit with clients that exceed it, and with clients that keep to it. */
 @Tag("slow")
 class RateLimitTest {
 
     private static final int INSTANCES = 5;
     private static final int BURST = 100;
     private static final int PER_SECOND = 50;
+    private static final Duration WINDOW = Duration.ofSeconds(BURST / PER_SECOND);
 
     /** Time between two requests of the client to each instance. */
     private static final Duration STEP = Duration.ofMillis(2);
@@ -33,9 +40,7 @@ class RateLimitTest {
     void admittedRequestsExceedLimitOnlyByIncrementsInFlight(int latencyMillis) {
         try (SimulatedCluster cluster = SimulatedCluster.of(INSTANCES, 1)) {
             cluster.latency(Duration.ofMillis(latencyMillis));
-            List<RateLimit> limits = cluster.topics(RateLimit.USED).stream()
-                    .map(used -> new RateLimit(used, BURST, PER_SECOND, cluster.scheduler()))
-                    .toList();
+            List<RateLimit> limits = limitsOf(cluster);
             cluster.advance(Duration.ofSeconds(5));
             long passed = 0;
             long steps = Duration.ofSeconds(SECONDS).dividedBy(STEP);
@@ -59,7 +64,7 @@ class RateLimitTest {
     void eightThreadsGetExactlyTheBurst(int requests) {
         Scheduler threads = Schedulers.newParallel("requests", 8);
         try (GossipNode node = RSocketGossip.cluster("test").startNow(Duration.ofSeconds(60))) {
-            RateLimit limit = new RateLimit(node.topic(RateLimit.USED), 1_000, 0, threads);
+            RateLimit limit = new RateLimit(node, 1_000, Duration.ofDays(36_500), threads);
             for (int client = 0; client < 20; client++) {
                 Mono<Boolean> request = limit.mayPass("client-" + client).subscribeOn(threads);
 
@@ -73,5 +78,77 @@ class RateLimitTest {
         } finally {
             threads.dispose();
         }
+    }
+
+    @Test
+    void clientAtItsLimitIsNeverRefusedWhileItMovesAndInstancesAreReplaced() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<RateLimit> limits = new ArrayList<>(limitsOf(cluster));
+            for (int turn = 0; turn < 10; turn++) {
+                startNextWindow(cluster);
+                assertThat(passed(limits.get(turn), BURST / 2)).isEqualTo(BURST / 2);
+                cluster.node("n" + (turn + 1)).leave().subscribe();
+                limits.add(new RateLimit(cluster.add("n" + (turn + 3)), BURST, WINDOW, cluster.scheduler()));
+                cluster.advance(WINDOW.minusMillis(100));
+                assertThat(passed(limits.get(turn + 2), BURST)).isEqualTo(BURST / 2);
+            }
+        }
+    }
+
+    @Test
+    void eachSideOfAPartitionAllowsTheLimit() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<RateLimit> limits = limitsOf(cluster);
+            startNextWindow(cluster);
+            cluster.partition("n2");
+            for (int window = 0; window < 30; window++) {
+                startNextWindow(cluster);
+                assertThat(limits).map(limit -> passed(limit, 2 * BURST)).containsOnly(BURST);
+            }
+            cluster.heal();
+            cluster.advance(Duration.ofMinutes(1));
+            assertThat(passed(limits.get(0), 2 * BURST)).isEqualTo(BURST);
+            cluster.advance(WINDOW.dividedBy(2));
+            assertThat(passed(limits.get(1), 1)).isZero();
+        }
+    }
+
+    @Test
+    void nothingRemainsOfAClientThatHasGone() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, spec -> spec.meters(meters))) {
+            List<RateLimit> limits = limitsOf(cluster);
+            for (int expected : new int[] {BURST, 0}) { // Both instances allow a burst, which leaves a debt.
+                startNextWindow(cluster);
+                assertThat(limits).map(limit -> passed(limit, BURST)).containsOnly(expected);
+            }
+            cluster.advance(Duration.ofMinutes(2));
+            for (String topic : List.of("used", "debts")) {
+                for (String meter : List.of("flux.gossip.keys", "flux.gossip.tombstones")) {
+                    assertThat(meters.get(meter).tag("topic", topic).gauges())
+                            .map(Gauge::value)
+                            .as(meter)
+                            .containsOnly(0.0);
+                }
+            }
+        }
+    }
+
+    private static List<RateLimit> limitsOf(SimulatedCluster cluster) {
+        return cluster.nodes().stream()
+                .map(node -> new RateLimit(node, BURST, WINDOW, cluster.scheduler()))
+                .toList();
+    }
+
+    private static void startNextWindow(SimulatedCluster cluster) {
+        cluster.advance(WINDOW.minusMillis(cluster.scheduler().now(TimeUnit.MILLISECONDS) % WINDOW.toMillis()));
+    }
+
+    private static int passed(RateLimit limit, int requests) {
+        int passed = 0;
+        for (int request = 0; request < requests; request++) {
+            passed += Boolean.TRUE.equals(limit.mayPass("client").block()) ? 1 : 0;
+        }
+        return passed;
     }
 }
