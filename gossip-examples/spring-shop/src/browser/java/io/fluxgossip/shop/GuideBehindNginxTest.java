@@ -22,7 +22,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the presence and chat pages of the guide in a browser, behind the guide's nginx. {@code -Dgossip.browser=} and
@@ -110,6 +114,41 @@ class GuideBehindNginxTest {
                 expectAllArticles(tab);
                 assertThat(shop.logs()).contains("timed out) while connecting");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"native", "framework"})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the client has the address 127.0.0.2")
+    void noHeaderOfAClientChoosesTheUrlOrAddressThatTheShopSees(String strategy, @TempDir Path folder)
+            throws Exception {
+        assumeTrue(Files.isExecutable(NGINX), "there is no " + NGINX);
+        try (GuideDeployment shop = new GuideDeployment(folder)) {
+            shop.compile(List.of("""
+                // Seen.java
+                package shop;
+                import org.springframework.web.bind.annotation.*;
+                @RestController class Seen {
+                    @GetMapping("/seen") String seen(org.springframework.http.server.reactive.ServerHttpRequest r) {
+                        return r.getURI() + " " + r.getRemoteAddress().getHostString();
+                    }
+                }"""));
+            shop.launch(0, Map.of(), "--server.forward-headers-strategy=" + strategy);
+            shop.awaitStatus("http://127.0.0.1:8080/seen", 200);
+            shop.startNginx(NGINX);
+            String curl = "curl -sk --interface 127.0.0.2 https://127.0.0.1:8443/seen -H ";
+            assertThat(List.of(
+                            "Forwarded: for=192.0.2.1;host=other.example;proto=http",
+                            "X-Forwarded-For: 192.0.2.1",
+                            "X-Forwarded-Host: other.example",
+                            "X-Forwarded-Port: 1",
+                            "X-Forwarded-Prefix: /other",
+                            "X-Forwarded-Proto: http",
+                            "X-Forwarded-Ssl: off",
+                            "Host: 127.0.0.1:1"))
+                    .allSatisfy(header -> assertThat(shop.shell(curl + "'" + header + "'"))
+                            .isEqualTo("https://" + shop.address() + "/seen 127.0.0.2"));
+            assertThat(shop.shell(curl + "'Host: other.example'")).contains("421 Misdirected");
         }
     }
 

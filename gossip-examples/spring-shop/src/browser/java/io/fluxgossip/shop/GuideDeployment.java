@@ -67,7 +67,7 @@ final class GuideDeployment implements AutoCloseable {
                 .toList();
     }
 
-    private String withOwnPorts(String text) {
+    String withOwnPorts(String text) {
         return Pattern.compile(String.join("|", ports.keySet()))
                 .matcher(text)
                 .replaceAll(port -> ports.getOrDefault(port.group(), ""));
@@ -102,19 +102,35 @@ final class GuideDeployment implements AutoCloseable {
 
     /** Starts instance 0 or 1, and waits until a path answers with status 200. */
     void start(int instance, String path) throws IOException {
-        run(
-                "shop-" + instance,
-                ChildJvm.of(
-                        folder + File.pathSeparator + LIBRARIES,
-                        "shop.ShopApplication",
-                        ShopProcess.OPTIONS,
-                        "--server.address=127.0.0.1",
-                        withOwnPorts("--server.port=808" + instance),
-                        withOwnPorts("--fluxgossip.bind=127.0.0.1:740" + instance)));
+        launch(instance, Map.of(), "--fluxgossip.bind=127.0.0.1:740" + instance);
         awaitStatus("http://127.0.0.1:808" + instance + path, 200);
     }
 
-    private void awaitStatus(String url, int status) {
+    /** Starts instance 0 or 1 without waiting for it. */
+    void launch(int instance, Map<String, String> environment, String argument) throws IOException {
+        ProcessBuilder java = ChildJvm.of(
+                folder + File.pathSeparator + LIBRARIES,
+                "shop.ShopApplication",
+                ShopProcess.OPTIONS,
+                "--server.address=127.0.0.1",
+                withOwnPorts("--server.port=808" + instance),
+                withOwnPorts(argument));
+        environment.forEach((name, value) -> java.environment().put(name, withOwnPorts(value)));
+        run("shop-" + instance, java);
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String shell(String command) throws IOException {
+        Process shell = run(
+                "shell",
+                new ProcessBuilder("sh", "-c", "export no_proxy='*'; exec > out 2>&1; " + withOwnPorts(command)));
+        Await.until(command + " has ended", RunningShop.LIMIT, () -> !shell.isAlive());
+        String output = Files.readString(folder.resolve("out")).strip();
+        assertThat(shell.exitValue()).as("%s: %s", command, output).isZero();
+        return output;
+    }
+
+    void awaitStatus(String url, int status) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(withOwnPorts(url)))
                 .timeout(RunningShop.LIMIT)
                 .build();
