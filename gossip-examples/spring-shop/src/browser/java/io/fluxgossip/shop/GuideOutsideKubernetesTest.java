@@ -1,0 +1,89 @@
+package io.fluxgossip.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.fluxgossip.fixtures.ChildJvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the shop with the settings of each platform. Loopback addresses stand for machines, and a file for DNS. */
+@Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the instances have the addresses 127.0.0.1 and 127.0.0.2")
+class GuideOutsideKubernetesTest {
+
+    private static final String KEY = "0f6Zk1mJx3uQb8TzVn2LwYc5HdR9sAe7GpXiK4oNtUE=";
+
+    /** Matches the name and the value of a variable in YAML, JSON and a unit file. */
+    private static final Pattern VARIABLE =
+            Pattern.compile("((?:SPRING|FLUXGOSSIP|JAVA)_\\w+)(?:: |\", \"value\": \"|=)([^\"\n]+)");
+
+    private static String block(String language) throws IOException {
+        return GuideDeployment.blocksOf("outside-kubernetes", language).get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "yaml, shop-gossip, shop-gossip",
+        "json, shop.internal, shop.internal",
+        "ini, shop-1.internal, shop-2.internal",
+        "java, listed-1, listed-2"
+    })
+    void instancesMeetAndKeepTheStateWhenOneStops(String language, String first, String second, @TempDir Path folder)
+            throws IOException {
+        try (GuideDeployment shop = new GuideDeployment(folder)) {
+            String profile = GuideDeployment.blocksOf("production", "yaml").get(0);
+            Files.writeString(folder.resolve("application-production.yaml"), shop.withOwnPorts(profile));
+            Files.write(folder.resolve("hosts"), List.of("127.0.0.1 " + first, "127.0.0.2 " + second));
+            if (language.equals("java")) {
+                Files.writeString(folder.resolve("shop.seeds"), shop.withOwnPorts("127.0.0.1:7400\n\n127.0.0.2:7400"));
+                shop.compile(List.of(block(language).replace("/etc/", "")));
+            }
+            shop.launch(0, environment(language, "shop-1"), "--fluxgossip.bind=127.0.0.1:7400");
+            shop.launch(1, environment(language, "shop-2"), "--fluxgossip.bind=127.0.0.2:7400");
+            shop.awaitStatus("http://127.0.0.1:8080/actuator/health/readiness", 200);
+            shop.awaitStatus("http://127.0.0.1:8081/actuator/health/readiness", 200);
+
+            shop.shell("curl -sf -X PUT 127.0.0.1:8080/articles/tea -H 'Content-Type: application/json' -d '{}'");
+            shop.terminate(0);
+
+            assertThat(shop.shell("curl -s 127.0.0.1:8081/articles")).contains("tea");
+        }
+    }
+
+    private static Map<String, String> environment(String language, String host) throws IOException {
+        Map<String, String> variables = new HashMap<>(
+                Map.of("HOSTNAME", host, "GOSSIP_KEY", KEY, "JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=hosts"));
+        VARIABLE.matcher(block(language.equals("java") ? "yaml" : language))
+                .results()
+                .forEach(variable ->
+                        variables.put(variable.group(1), variable.group(2).replace("%H", host)));
+        return variables;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "yaml, compose.yaml, docker-compose, config -q",
+        "ini, shop.service, systemd-analyze, verify ./shop.service"
+    })
+    void toolOfThePlatformAcceptsItsFile(
+            String language, String file, String tool, String arguments, @TempDir Path folder) throws IOException {
+        try (GuideDeployment shop = new GuideDeployment(folder)) {
+            assumeFalse(shop.shell("command -v " + tool + " || true").isEmpty(), "there is no " + tool);
+            Files.writeString(folder.resolve(file), block(language).replace("/usr/bin/java", ChildJvm.JAVA.toString()));
+
+            assertThat(shop.shell("GOSSIP_KEY=any " + tool + " " + arguments)).doesNotContain(file);
+        }
+    }
+}
