@@ -39,6 +39,13 @@ class ReadmeTest {
                 .noneMatch(line -> line.contains("ERROR"));
     }
 
+    @Test
+    void linesForMavenAndGradleAreThoseOfTheGuide() {
+        assertThat(Path.of("../docs/guide/installing.md"))
+                .content()
+                .contains(blocks("xml").get(0), blocks("kotlin").get(0));
+    }
+
     @RepeatedTest(20)
     @Tag("long")
     void examplePrintsThemInEachRun() throws IOException {
