@@ -30,7 +30,7 @@ const STEPS = [
     hint: 'every node gets the value',
     button: 'Write blue',
     topic: 'flags',
-    code: 'flags.put("colour", "blue").subscribe();\nflags.value("colour").subscribe(this::show);',
+    code: 'flags.put("colour", "blue").subscribe();\nflags.view().value("colour")\n  .subscribe(this::show);',
     async act(view) {
       await act({ do: 'heal' });
       await resume(view);

@@ -100,6 +100,7 @@ class ClusterViewTest extends BrowserTest {
     void theGuideShowsTheThreeUsesAndAPartition() {
         advanceGuide(1);
         assertThat(diagram()).contains("All 5 nodes have the same colour: blue");
+        assertThat(page.textContent("#code")).contains("flags.view().value(");
 
         advanceGuide(2);
         assertThat(page.textContent("#code")).contains("countBy", "top(");
