@@ -47,4 +47,4 @@ suspend fun claim(owners: Topic<String, String>, key: String, name: String): Str
     owners.putIfAbsent(key, name).awaitSingleOrNull() ?: name
 
 fun priceOf(prices: Topic<String, Int>, item: String): Flow<Int?> =
-    prices.value(item).asFlow().conflate().map { it.orElse(null) }
+    prices.view().value(item).asFlow().conflate().map { it.orElse(null) }

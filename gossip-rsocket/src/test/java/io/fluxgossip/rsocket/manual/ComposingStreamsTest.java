@@ -158,12 +158,10 @@ class ComposingStreamsTest {
         GossipNode node = cluster.node("n1");
         Mono<Map<String, Long>> loadPrices = Mono.just(database);
         Flux<Long> polls = Mono.delay(ofMillis(300), cluster.scheduler()).repeat();
-        // docs begin
         Flux<Map<String, Long>> tables = polls.onBackpressureDrop().concatMap(poll -> loadPrices);
         Disposable mirroring = node.singleton("prices")
                 .run(stop -> prices.mirrorMaps(tables.takeUntilOther(stop)))
                 .subscribe();
-        // docs end
         assertThat(during(prices.changes(), Mono.fromRunnable(() -> database.remove("rum"))))
                 .extracting(change -> change.getClass().getSimpleName())
                 .containsExactly("CaughtUp", "Put", "Put", "Removed");

@@ -72,7 +72,8 @@ class TestKitPageTest extends PageExamples {
     @Test
     void operatorFiresOnTheSchedulerOfTheCluster() {
         // docs begin
-        Flux<Optional<String>> sampled = reader.value("sale").sample(Flux.interval(ofSeconds(10), cluster.scheduler()));
+        Flux<Optional<String>> sampled =
+                reader.view().value("sale").sample(Flux.interval(ofSeconds(10), cluster.scheduler()));
         // docs end
         List<Optional<String>> seen = elementsOf(sampled);
 
@@ -91,7 +92,7 @@ class TestKitPageTest extends PageExamples {
             }
         });
         try {
-            StepVerifier.create(reader.value("sale").sample(ofSeconds(10)))
+            StepVerifier.create(reader.view().value("sale").sample(ofSeconds(10)))
                     .then(() -> writer.put("sale", "soon").block())
                     .then(() -> cluster.advance(ofSeconds(1)))
                     .then(() -> writer.put("sale", "on").block())

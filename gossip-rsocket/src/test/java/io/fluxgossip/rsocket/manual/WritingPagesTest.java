@@ -19,6 +19,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.To;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
@@ -330,5 +331,27 @@ class WritingPagesTest extends PageExamples {
         assertThat(sessions.keys()).containsOnly("s-19");
         pass(ofSeconds(11));
         assertThat(sessions.keys()).isEmpty();
+    }
+
+    @Test
+    void onlyATopicThatEndsWithKeysWarnsOfItsLastCopy() {
+        List<Topic<String, String>> emptied = texts("emptied");
+        List<Topic<String, String>> kept = texts("kept");
+        elementsOf(emptied.get(0).put("title", "Tea").then(kept.get(0).put("title", "Tea")));
+        try (LogLines lines = new LogLines()) {
+            for (Topic<String, String> room : emptied) {
+                // docs begin
+                Mono<Void> ended = Flux.fromIterable(room.snapshot().keySet())
+                        .concatMap(room::remove)
+                        .then(room.leave());
+                // docs end
+                assertThat(elementsOf(ended.thenReturn("ended"))).hasSize(1);
+            }
+            kept.forEach(room -> elementsOf(room.leave()));
+
+            assertThat(lines.warnings())
+                    .noneMatch(line -> line.contains("'emptied'"))
+                    .anyMatch(line -> line.contains("takes the last copy of topic 'kept'"));
+        }
     }
 }
