@@ -108,7 +108,7 @@
 
     <!-- Gates. Error Prone 2.43 needs a newer JDK than 17; NullAway 0.13 needs a newer Error Prone. -->
     <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.12.10</nullaway.version>
+    <nullaway.version>0.12.15</nullaway.version>
     <palantir-java-format.version>2.101.0</palantir-java-format.version>
 
     <!-- 1.8 and later ask for Maven 3.9. -->
