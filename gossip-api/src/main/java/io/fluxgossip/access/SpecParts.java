@@ -40,6 +40,7 @@ public record SpecParts<K, V>(
 
     private Map<String, @Nullable Object> settings(TopicConfig config) {
         Map<String, @Nullable Object> byName = new LinkedHashMap<>();
+        byName.put("whether they are for events", isOfEvents());
         byName.put("mode", config.mode());
         byName.put("dissemination", config.dissemination());
         byName.put("reconciliation", config.reconciliation());
@@ -54,7 +55,7 @@ public record SpecParts<K, V>(
         byName.put("partial", config.isPartial());
         byName.put("failOnUnreadable", failsOnUnreadable);
         byName.put(isOfEvents() ? "keep" : "expiring", lease);
-        byName.put("how writes merge and end", merging);
+        byName.put("the kind of merging topic, or its expiring or owned", merging);
         byName.put("the codec of the keys", keys);
         byName.put("the codec of the values, or its mapper or merge function", values);
         return byName;
