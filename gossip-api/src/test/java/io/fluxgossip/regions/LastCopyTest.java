@@ -21,6 +21,7 @@ import io.fluxgossip.model.Rights;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** A handover does not take the last copy of a write away while a holder is unmet or suspected. */
 class LastCopyTest {
@@ -253,7 +256,7 @@ class LastCopyTest {
     @ValueSource(booleans = {true, false})
     void logNamesDeletesThatNoHolderHasConfirmed(boolean isCutOff) {
         Topic<String, String> orders = cluster.add("deleting").topic(ORDERS);
-        held.put("17", "open").block();
+        held.putAll(Map.of("17", "open", "18", "open")).block();
         cluster.advance(ofSeconds(15));
         if (isCutOff) {
             cluster.cut(List.of("deleting"), List.of("n3"));
@@ -334,6 +337,42 @@ class LastCopyTest {
             assertThat(held.get("17")).isEqualTo("paid");
         } else {
             assertThatThrownBy(left::join).hasMessageEndingWith("n3 has not answered");
+        }
+    }
+
+    @Test
+    void writerThatHasReopenedTheTopicGetsItsWritesBack() {
+        cluster.node("n1").topic(ORDERS);
+        cluster.advance(ofSeconds(15));
+        Distances.timeOf(cluster, held.put("17", "paid").then(held.leave()));
+        cluster.latency(ofMillis(20)).advance(ofSeconds(2));
+        Topic<String, String> reopened = cluster.node("n3").topic(ORDERS);
+        cluster.advance(ofMillis(25)); // The first request has arrived, but not its answer.
+        cluster.cut(List.of("n3"), List.of("n1"));
+        cluster.advance(ofMillis(100));
+        Mono<?> healing = Mono.delay(ofSeconds(5), cluster.scheduler()).doOnNext(due -> cluster.heal());
+
+        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));
+
+        assertThat(reopened.get("17")).isEqualTo("paid");
+    }
+
+    @Test
+    void holdersThatLeaveTogetherBothWarnOfUnconfirmedDeletes() {
+        List<GossipNode> leaving = List.of(cluster.add("pair1"), cluster.add("pair2"));
+        leaving.forEach(node -> node.topic(ORDERS).put("17", "open").block());
+        cluster.advance(ofSeconds(15));
+        cluster.cut(List.of("pair1", "pair2"), List.of("n3"));
+        leaving.forEach(node -> node.topic(ORDERS).remove("17").block());
+
+        try (LogLines log = new LogLines()) {
+            Distances.timeOf(
+                    cluster,
+                    Flux.fromIterable(leaving)
+                            .flatMap(node -> node.leave(ofSeconds(10)))
+                            .then());
+
+            assertThat(log.count("pair", "no holder has confirmed the deletes")).isEqualTo(2);
         }
     }
 }

@@ -179,6 +179,7 @@ abstract class CatchUp implements PeerState.Listener {
 
     final void setDone(NodeId id) {
         peers.computeIfAbsent(id, absent -> new Peer()).phase = Phase.DONE;
+        progressMillis = wait.now();
     }
 
     final boolean isDone(NodeId id) {

@@ -33,20 +33,27 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
                         .anyMatch(origin -> catchUp.handsOverWritesOf(origin) && !isLeftTo(origin.life(), holders));
     }
 
-    /** A silent writer has its own writes. But it may have crashed, so any other live holder has to get them. */
+    /**
+     * A writer is not awaited for its own writes if it is suspected, or if what it lacks can be the writes of this
+     * node. Otherwise it has to confirm, since it may have restarted or reopened the topic. Any other live holder needs
+     * them.
+     */
     private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
         return unconfirmed.contains(writer)
+                && (!members.isAlive(writer) || (topic.hasWritten() && catchUp.isBehindByRelay(writer)))
                 && unconfirmed.stream()
                         .noneMatch(other -> !other.equals(writer)
                                 && members.isAlive(other)
                                 && topic.holders().holds(other));
     }
 
-    /** Returns whether no holder has confirmed the deletes, although a silent, unmet or failed one may exist. */
-    boolean leavesDeletes(boolean hasLingered) {
+    /** Returns whether no keeper has confirmed the deletes, although a silent, unmet or failed one may exist. */
+    boolean leavesDeletes() {
         return topic.hasDeletedLastingValue()
-                && catchUp.holders().noneMatch(catchUp::isDone)
-                && (hasLingered || members.discovery().hasUnmetMembers() || members.wasLastDepartureFailure());
+                && !isReplaced()
+                && (!unconfirmedHolders().isEmpty()
+                        || members.discovery().unknownCount() > 0
+                        || topic.audits().isHolderLost());
     }
 
     /** Returns whether a silent or unmet member may take deletes or own events, or the writes of a closing topic. */

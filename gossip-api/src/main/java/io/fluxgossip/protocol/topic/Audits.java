@@ -52,6 +52,10 @@ public final class Audits {
         }
     }
 
+    public boolean isHolderLost() {
+        return !lostNames.isEmpty();
+    }
+
     public boolean haveBegun() {
         return dueCheck > 0;
     }
