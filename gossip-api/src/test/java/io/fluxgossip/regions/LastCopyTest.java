@@ -375,4 +375,22 @@ class LastCopyTest {
             assertThat(log.count("pair", "no holder has confirmed the deletes")).isEqualTo(2);
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 600, 900, 1_200})
+    void writeOfACrashedMemberWaitsForASuspectedHolder(int isolatedMillis) {
+        cluster.node("n1").topic(ORDERS);
+        Topic<String, String> crashing = cluster.node("n2").topic(ORDERS);
+        cluster.advance(ofSeconds(30));
+        cluster.partition("n3");
+        cluster.advance(ofMillis(isolatedMillis));
+        crashing.put("17", "paid").block();
+        cluster.advance(ofMillis(50));
+        cluster.crash("n2");
+        Mono<?> healing = Mono.delay(ofMillis(2_500), cluster.scheduler()).doOnNext(due -> cluster.heal());
+
+        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));
+
+        assertThat(held.get("17")).isEqualTo("paid");
+    }
 }

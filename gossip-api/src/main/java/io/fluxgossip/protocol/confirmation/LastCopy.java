@@ -35,16 +35,15 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
 
     /**
      * A writer is not awaited for its own writes if it is suspected, or if what it lacks can be the writes of this
-     * node. Otherwise it has to confirm, since it may have restarted or reopened the topic. Any other live holder needs
+     * node. Otherwise it has to confirm, since it may have restarted or reopened the topic. Any other holder needs
      * them.
      */
     private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
         return unconfirmed.contains(writer)
                 && (!members.isAlive(writer) || (topic.hasWritten() && catchUp.isBehindByRelay(writer)))
                 && unconfirmed.stream()
-                        .noneMatch(other -> !other.equals(writer)
-                                && members.isAlive(other)
-                                && topic.holders().holds(other));
+                        .noneMatch(other ->
+                                !other.equals(writer) && topic.holders().holds(other));
     }
 
     /** Returns whether no keeper has confirmed the deletes, although a silent, unmet or failed one may exist. */
