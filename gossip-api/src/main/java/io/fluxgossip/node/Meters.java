@@ -44,24 +44,37 @@ import org.jspecify.annotations.Nullable;
 final class Meters implements Transport.Traffic {
 
     // The descriptions of the meters that are no constants of GossipMeter
-    private static final String BEHIND =
+    private static final Kind BEHIND = new Kind(
+            GossipMeter.BEHIND,
+            "milliseconds",
             "Age of the oldest change that members have not confirmed, while converged or agreement has"
-                    + " a subscriber; by topic.";
-    private static final String STALENESS =
-            "Time since the last successful check of staleAfter began, while that has a subscriber; by topic.";
-
-    private static final String WORK_RUNNING =
-            "Rows of a singleton or of shards whose work runs on this node; by name.";
-
-    private static final String UNREADABLE =
-            "Failures to decode an entry, and received entries of another kind of topic; by topic.";
-
-    private static final String WRITES_REFUSED =
-            "Writes of this node that have failed because of a limit; by topic and limit.";
-    private static final String LIMIT_USED =
+                    + " a subscriber; by topic.");
+    private static final Kind STALENESS = new Kind(
+            GossipMeter.STALENESS,
+            "milliseconds",
+            "Time since the last successful check of staleAfter began, while that has a subscriber; by topic.");
+    private static final Kind WORK_RUNNING = new Kind(
+            GossipMeter.WORK_RUNNING,
+            "rows",
+            "Rows of a singleton or of shards whose work runs on this node; by name.");
+    private static final Kind UNREADABLE = new Kind(
+            GossipMeter.UNREADABLE,
+            "entries",
+            "Failures to decode an entry, and received entries of another kind of topic; by topic.");
+    private static final Kind WRITES_REFUSED = new Kind(
+            GossipMeter.WRITES_REFUSED,
+            null,
+            "Writes of this node that have failed because of a limit; by topic and limit.");
+    private static final Kind LIMIT_USED = new Kind(
+            GossipMeter.LIMIT_USED,
+            "ratio",
             "Used share of the tightest limit of a topic (scope topic or partial) or of the heap budget (scope heap);"
-                    + " at 1, new keys are refused and events wait.";
-    private static final String HEALTH = "1 for the current state of health, and 0 for the others; by state.";
+                    + " at 1, new keys are refused and events wait.");
+    private static final Kind HEALTH =
+            new Kind(GossipMeter.HEALTH, null, "1 for the current state of health, and 0 for the others; by state.");
+
+    /** What the meters with one name have in common. */
+    private record Kind(String name, @Nullable String unit, String description) {}
 
     private final @Nullable MeterRegistry registry;
     private final Tags tags;
@@ -96,8 +109,6 @@ final class Meters implements Transport.Traffic {
     void register(HealthMonitor health) {
         for (Health.State state : Health.State.values()) {
             registerGauge(
-                    GossipMeter.HEALTH,
-                    null,
                     HEALTH,
                     tags.and("state", state.name()),
                     health,
@@ -108,7 +119,7 @@ final class Meters implements Transport.Traffic {
     /** The gauge has an empty topic, since Prometheus needs the same tags for all meters of one name. */
     void register(HeapBudget budget) {
         Tags ofHeap = tags.and("topic", "", "scope", "heap");
-        registerGauge(GossipMeter.LIMIT_USED, "ratio", LIMIT_USED, ofHeap, budget, HeapBudget::usedShare);
+        registerGauge(LIMIT_USED, ofHeap, budget, HeapBudget::usedShare);
     }
 
     void register(ClockWatch clockWatch) {
@@ -148,24 +159,16 @@ final class Meters implements Transport.Traffic {
                 watched -> watched.replica().tombstones());
         registerGauge(GossipMeter.WINDOW, ofTopic, topic, LocalTopic::windowMillis);
         registerGauge(GossipMeter.DUPLICATES, ofTopic, topic, LocalTopic::duplicateShare);
-        registerGauge(GossipMeter.BEHIND, "milliseconds", BEHIND, ofTopic, topic, LocalTopic::behindMillis);
+        registerGauge(BEHIND, ofTopic, topic, LocalTopic::behindMillis);
         registerGauge(GossipMeter.UNREACHED, ofTopic, topic, LocalTopic::unreachedMembers);
         registerGauge(GossipMeter.SUBSCRIBERS, ofTopic, topic, LocalTopic::subscriberCount);
         registerCounter(GossipMeter.CONFLATED_FOR_SUBSCRIBERS, ofTopic, topic, LocalTopic::conflatedCount);
-        registerCounter(GossipMeter.UNREADABLE, "entries", UNREADABLE, ofTopic, topic, LocalTopic::unreadableCount);
+        registerCounter(UNREADABLE, ofTopic, topic, LocalTopic::unreadableCount);
         Tags scoped = ofTopic.and("scope", topic.spec().config().isPartial() ? "partial" : "topic");
-        registerGauge(
-                GossipMeter.LIMIT_USED,
-                "ratio",
-                LIMIT_USED,
-                scoped,
-                topic.replica().capacity(),
-                Capacity::usedShare);
+        registerGauge(LIMIT_USED, scoped, topic.replica().capacity(), Capacity::usedShare);
         // The counters exist from the start, or a monitor could not see the first refusals as an increase.
         for (Capacity.Limit limit : Capacity.Limit.values()) {
             registerCounter(
-                    GossipMeter.WRITES_REFUSED,
-                    null,
                     WRITES_REFUSED,
                     ofTopic.and("limit", limit.setting()),
                     topic.refusedWrites(),
@@ -182,20 +185,12 @@ final class Meters implements Transport.Traffic {
     }
 
     void register(String topic, StalenessFeed feed) {
-        registerGauge(
-                GossipMeter.STALENESS,
-                "milliseconds",
-                STALENESS,
-                tags.and("topic", topic),
-                feed,
-                StalenessFeed::ageMillis);
+        registerGauge(STALENESS, tags.and("topic", topic), feed, StalenessFeed::ageMillis);
     }
 
     /** Registers the gauge of a singleton or of shards. */
     void registerWork(String name, GossipNode node) {
         registerGauge(
-                GossipMeter.WORK_RUNNING,
-                "rows",
                 WORK_RUNNING,
                 tags.and("name", name),
                 node,
@@ -238,42 +233,30 @@ final class Meters implements Transport.Traffic {
     }
 
     private <T> void registerCounter(GossipMeter meter, Tags meterTags, T source, ToDoubleFunction<T> value) {
-        registerCounter(meter.meterName(), meter.unit(), meter.description(), meterTags, source, value);
+        registerCounter(new Kind(meter.meterName(), meter.unit(), meter.description()), meterTags, source, value);
     }
 
-    private <T> void registerCounter(
-            String name,
-            @Nullable String unit,
-            String description,
-            Tags meterTags,
-            T source,
-            ToDoubleFunction<T> value) {
+    private <T> void registerCounter(Kind kind, Tags meterTags, T source, ToDoubleFunction<T> value) {
         if (registry != null) {
-            removeStale(registry, new Meter.Id(name, meterTags, unit, null, Meter.Type.COUNTER));
-            registered.add(FunctionCounter.builder(name, source, value)
-                    .description(description)
-                    .baseUnit(unit)
+            removeStale(registry, new Meter.Id(kind.name, meterTags, kind.unit, null, Meter.Type.COUNTER));
+            registered.add(FunctionCounter.builder(kind.name, source, value)
+                    .description(kind.description)
+                    .baseUnit(kind.unit)
                     .tags(meterTags)
                     .register(registry));
         }
     }
 
     private <T> void registerGauge(GossipMeter meter, Tags meterTags, T source, ToDoubleFunction<T> value) {
-        registerGauge(meter.meterName(), meter.unit(), meter.description(), meterTags, source, value);
+        registerGauge(new Kind(meter.meterName(), meter.unit(), meter.description()), meterTags, source, value);
     }
 
-    private <T> void registerGauge(
-            String name,
-            @Nullable String unit,
-            String description,
-            Tags meterTags,
-            T source,
-            ToDoubleFunction<T> value) {
+    private <T> void registerGauge(Kind kind, Tags meterTags, T source, ToDoubleFunction<T> value) {
         if (registry != null) {
-            removeStale(registry, new Meter.Id(name, meterTags, unit, null, Meter.Type.GAUGE));
-            registered.add(Gauge.builder(name, source, value)
-                    .description(description)
-                    .baseUnit(unit)
+            removeStale(registry, new Meter.Id(kind.name, meterTags, kind.unit, null, Meter.Type.GAUGE));
+            registered.add(Gauge.builder(kind.name, source, value)
+                    .description(kind.description)
+                    .baseUnit(kind.unit)
                     .tags(meterTags)
                     .register(registry));
         }
