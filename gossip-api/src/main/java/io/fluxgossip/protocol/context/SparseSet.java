@@ -64,29 +64,26 @@ public final class SparseSet<T> extends AbstractSet<T> {
 
     @Override
     public Iterator<T> iterator() {
-        return isLarge() ? content.iterator() : new OnlyOne(content.iterator());
-    }
-
-    private final class OnlyOne implements Iterator<T> {
-        private final Iterator<T> one;
-
-        OnlyOne(Iterator<T> one) {
-            this.one = one;
+        Iterator<T> one = content.iterator();
+        if (isLarge()) {
+            return one;
         }
+        return new Iterator<>() {
 
-        @Override
-        public boolean hasNext() {
-            return one.hasNext();
-        }
+            @Override
+            public boolean hasNext() {
+                return one.hasNext();
+            }
 
-        @Override
-        public T next() {
-            return one.next();
-        }
+            @Override
+            public T next() {
+                return one.next();
+            }
 
-        @Override
-        public void remove() {
-            content = Set.of();
-        }
+            @Override
+            public void remove() {
+                content = Set.of();
+            }
+        };
     }
 }
