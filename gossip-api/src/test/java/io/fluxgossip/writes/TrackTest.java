@@ -292,8 +292,7 @@ class TrackTest {
         Topic<String, String> cursors = node.topic(TopicSpec.of("cursors-" + isPut, Codec.utf8(), Codec.utf8()));
         try (LogLines log = new LogLines()) {
             for (String key : List.of("a", "b")) {
-                Mono<?> move =
-                        isPut ? cursors.put(key, "moved") : cursors.update(key, old -> old == null ? null : "moved");
+                Mono<?> move = isPut ? cursors.put(key, "moved") : cursors.update(key, old -> "moved");
                 cursors.track(key, "start", GRACE, move).subscribe();
             }
             cluster.advance(ofSeconds(5));
