@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.event;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.table.EventChunk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -59,7 +58,11 @@ public final class EventKey {
 
     /** Returns the number of an event. */
     public static long numberOf(Bytes key) {
-        return EventChunk.numberOf(key);
+        long number = 0;
+        for (int i = key.size() - NUMBER_BYTES; i < key.size(); i++) {
+            number = number << Byte.SIZE | Byte.toUnsignedInt(key.at(i));
+        }
+        return number;
     }
 
     /**

@@ -77,7 +77,7 @@ public final class EventChunk {
     }
 
     /** Returns the number of the event with this key. */
-    public static long numberOf(Bytes key) {
+    private static long numberOf(Bytes key) {
         long number = 0;
         for (int i = key.size() - Long.BYTES; i < key.size(); i++) {
             number = number << Byte.SIZE | Byte.toUnsignedInt(key.at(i));

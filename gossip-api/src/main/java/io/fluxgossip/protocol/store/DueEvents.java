@@ -1,7 +1,6 @@
-package io.fluxgossip.protocol.event;
+package io.fluxgossip.protocol.store;
 
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.table.EventChunk;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The events of one expiry timer, as a stack. Packed events that follow each other take one place together. */
-final class DueEvents {
+public final class DueEvents {
 
     /** Each null stands for one of the {@link #ranges}, in the same order. */
     private final List<@Nullable Entry> places = new ArrayList<>();
@@ -20,11 +19,11 @@ final class DueEvents {
     /** The events of a chunk from one index to another, inclusive. */
     private record Range(EventChunk chunk, int first, int last) {}
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    void push(Entry event, Replica replica) {
+    public void push(Entry event, Replica replica) {
         size++;
         EventChunk chunk = replica.packedEvents().chunkFor(event.key());
         int index = chunk == null ? EventChunk.NONE : chunk.indexOf(event.key());
@@ -42,8 +41,7 @@ final class DueEvents {
     }
 
     /** Removes the top event, and returns it; null if the replica has removed or replaced it. */
-    @Nullable
-    Entry pop(Replica replica) {
+    public @Nullable Entry pop(Replica replica) {
         size--;
         Range top = topRange();
         if (top == null) {
