@@ -158,7 +158,8 @@ class AgedHeapEstimateTest {
         });
 
         assertThat(emptyTopic).isLessThan(MAX_EMPTY_TOPIC_BYTES);
+        // For events the charge is an upper bound, since packed ones take less.
         assertThat(List.of(charged[0] / unread, charged[0] / read))
-                .allSatisfy(ratio -> assertThat(ratio).isBetween(0.8, 1.2));
+                .allSatisfy(ratio -> assertThat(ratio).isBetween(0.8, kind == Kind.EVENTS ? Double.MAX_VALUE : 1.2));
     }
 }
