@@ -96,6 +96,26 @@ class BusyKeysTest {
     }
 
     @Test
+    void auditsOfManyBusyKeysDoNotTransferTheLargeValuesBesideThem() {
+        for (int number = 0; number < 100; number++) {
+            copies.get(0).put("large" + number, "x".repeat(50_000)).block();
+        }
+        cluster.runUntilConverged();
+        tally.reset();
+        cluster.crash("n4");
+
+        for (int millis = 0; millis < 20_000; millis++) {
+            copies.get(random.nextInt(3))
+                    .put("k" + random.nextInt(200), "v" + millis)
+                    .block();
+            cluster.advance(ofMillis(1));
+        }
+
+        assertThat(sketches()).isPositive();
+        assertThat(tally.messages(Message.StateRequest.class)).isZero();
+    }
+
+    @Test
     void sketchesThatRepairNothingAreNoDivergences() {
         cluster.latency(ofMillis(150));
         copies.get(0).switchTo(Mode.async(ofMillis(200)), Scope.CLUSTER).block();

@@ -38,7 +38,7 @@ public final class IncomingStateSketch {
         origins = new HashedOrigins(key, replica);
         decoder = new SketchDecoder(origins.hashFunction());
         int itemCount = origins.forEachStateItem(replica, upTo, decoder::addLocalItem);
-        maxSymbols = StateSketchReader.maxSymbolsFor(itemCount);
+        maxSymbols = StateSketchReader.maxSymbolsFor(itemCount, replica);
     }
 
     /** Returns the request that makes the peer stream its sketch. */

@@ -25,6 +25,7 @@ public final class StateSketchReader implements PieceReader {
     private static final int GROWTH_DIVISOR = 8;
 
     private static final int MAX_PIECE_SYMBOLS = 2_000;
+    private static final int SYMBOL_BYTES = 28;
 
     private final String topic;
     private final Sketch sketch = new Sketch();
@@ -37,7 +38,7 @@ public final class StateSketchReader implements PieceReader {
         topic = request.topic();
         HashedOrigins origins = new HashedOrigins(request.key(), replica);
         int itemCount = origins.forEachStateItem(replica, request.upTo(), sketch::add);
-        maxSymbols = maxSymbolsFor(itemCount);
+        maxSymbols = maxSymbolsFor(itemCount, replica);
     }
 
     private StateSketchReader(String topic) {
@@ -50,9 +51,13 @@ public final class StateSketchReader implements PieceReader {
         return new StateSketchReader(request.topic());
     }
 
-    /** Returns the number of symbols beyond which it is cheaper to send the entries: half the keys, at least 128. */
-    static int maxSymbolsFor(int itemCount) {
-        return Math.max(8 * MIN_PIECE_SYMBOLS, itemCount / 2);
+    /**
+     * Returns the number of symbols beyond which it is cheaper to send the entries: as many as have their size, but at
+     * least 128 and half the keys. Three for each key suffice even if the nodes have other versions of all keys.
+     */
+    static int maxSymbolsFor(int itemCount, Replica replica) {
+        int bySize = (int) Math.min(3L * itemCount, replica.bytes() / SYMBOL_BYTES);
+        return Math.max(Math.max(8 * MIN_PIECE_SYMBOLS, itemCount / 2), bySize);
     }
 
     @Override
