@@ -80,6 +80,12 @@ class CompleteStreamsTest {
                 Named.of(
                         "a key of convergedView",
                         topic -> topic.convergedView(Ack.all()).value("k").next()),
+                Named.of(
+                        "a view joined with convergedView",
+                        topic -> topic.view()
+                                .join(topic.convergedView(Ack.all()), (key, value) -> key, (value, same) -> same)
+                                .states()
+                                .next()),
                 Named.of("heldBy", topic -> topic.put("k", "v", Put.heldBy(Ack.all(), ofMinutes(1)))));
     }
 

@@ -260,12 +260,18 @@ public final class ViewEngine {
 
         /**
          * Ends the stream. If a shared source has completed before the first result, its last state may be too old for
-         * this subscriber, which then starts that source afresh.
+         * this subscriber, which then starts that source afresh. A stream without a result completes only when its other
+         * sources have answered, since a converged one has to be confirmed or fail.
          */
         void onEnded(@Nullable Throwable failure) {
             startIfPossible();
             if (failure == null && minFirstNumbers.keySet().stream().anyMatch(source -> source.hasEnded)) {
                 submit(this::attachAgain);
+            } else if (failure == null && !isStarted && stage != null) {
+                numberRequests.add(Flux.fromStream(stage.sources())
+                        .filter(source -> !source.hasEnded || source.failure != null)
+                        .flatMap(source -> source.query.minFirstNumber())
+                        .subscribe(null, emitter::end, () -> emitter.end(null)));
             } else {
                 emitter.end(failure);
             }
