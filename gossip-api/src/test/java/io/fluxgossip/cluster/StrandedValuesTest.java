@@ -70,6 +70,20 @@ class StrandedValuesTest {
     }
 
     @Test
+    void readersReportTheLossWhileTheWriterKeepsRestarting() {
+        start(FLAGS, 2);
+
+        for (int restart = 0; restart < 4; restart++) {
+            cluster.crash("n1");
+            cluster.restart("n1").topic(FLAGS);
+            cluster.advance(ofSeconds(30));
+        }
+
+        assertThat(reportingNodes()).isEqualTo(2);
+        assertThat(log.count(REASON)).isEqualTo(2);
+    }
+
+    @Test
     void rollingUpdateWithASlowFetchIsNotReported() {
         start(FLAGS, 2);
         Topic<String, String> second = cluster.add("a").topic(FLAGS);

@@ -50,7 +50,8 @@ public final class ReaderWatch {
     private static String describe(List<String> topics) {
         String named = topics.stream().limit(MAX_NAMED).collect(Collectors.joining("', '", "'", "'"));
         return "this node has values of topic " + named + (topics.size() > MAX_NAMED ? " and others" : "")
-                + " that the writers lack, and they accept none from a reader. Write or delete those keys again, or"
-                + " restart this node without its data. A topic that is durable on the writers survives their restart";
+                + " that the writers lack, and they accept none from a reader. Restart this node without its data,"
+                + " or write or delete those keys again, unless the topic merges values. A topic that is durable on the"
+                + " writers survives their restart";
     }
 }

@@ -26,7 +26,9 @@ public final class StrandedValues {
 
     private final CoreContext context;
     private final OpenTopic topic;
-    private final Map<NodeId, Lack> lacks = new SparseMap<>();
+
+    /** By the name of the writer, so that one that keeps restarting is noticed too. */
+    private final Map<String, Lack> lacks = new SparseMap<>();
 
     /** Whether a digest has shown that the present lacks last. */
     private boolean isConfirmed;
@@ -48,12 +50,13 @@ public final class StrandedValues {
         }
         Digest lacked = topic.replica().originsAhead(theirs).where(this::isStranded);
         isConfirmed &= !lacks.isEmpty();
-        Lack earlier = lacks.remove(writer);
+        Lack earlier = lacks.remove(writer.name());
         if (!lacked.isEmpty()) {
             long now = context.nowMillis();
             long firstMillis = earlier != null && earlier.watermarks.equals(lacked) ? earlier.firstMillis : now;
-            lacks.put(writer, new Lack(lacked, firstMillis, now));
-            isConfirmed |= now - firstMillis >= LACKED_MILLIS && lacks.keySet().containsAll(writers());
+            lacks.put(writer.name(), new Lack(lacked, firstMillis, now));
+            isConfirmed |= now - firstMillis >= LACKED_MILLIS
+                    && writers().stream().map(NodeId::name).allMatch(lacks::containsKey);
         }
     }
 
