@@ -357,6 +357,87 @@ class LastCopyTest {
         assertThat(reopened.get("17")).isEqualTo("paid");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writerThatHasReopenedBehindACutGetsItsValueBackFromANodeThatHasWritten(boolean isOwned) {
+        cluster.node("n1")
+                .topic(ORDERS)
+                .put(isOwned ? "n1" : "17", "open", isOwned ? Put.owned() : Put.plain())
+                .block();
+        cluster.advance(ofSeconds(5));
+        held.put("17", "paid").block();
+        cluster.advance(ofSeconds(30));
+        cluster.cut(List.of("n1"), List.of("n3"));
+        cluster.advance(ofSeconds(2));
+        Distances.timeOf(cluster, held.leave());
+        Topic<String, String> reopened = cluster.node("n3").topic(ORDERS);
+        cluster.advance(ofSeconds(2));
+        Mono<?> healing = Mono.delay(ofSeconds(8), cluster.scheduler()).doOnNext(due -> cluster.heal());
+
+        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));
+
+        assertThat(reopened.get("17")).isEqualTo("paid");
+    }
+
+    @Test
+    void memberThatHasOpenedTheTopicBehindASilentCutGetsTheLastCopy() {
+        cluster.node("n1").topic(ORDERS).put("17", "paid").block();
+        cluster.advance(ofSeconds(30));
+        Distances.timeOf(cluster, held.leave());
+        cluster.advance(ofSeconds(5));
+        cluster.cutSilently(List.of("n1"), List.of("n3"));
+        Topic<String, String> reopened = cluster.node("n3").topic(ORDERS);
+        Mono<?> healing = Mono.delay(ofSeconds(8), cluster.scheduler()).doOnNext(due -> cluster.heal());
+
+        Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30)).and(healing));
+
+        assertThat(reopened.get("17")).isEqualTo("paid");
+    }
+
+    /** With rights only readers can relay. A delete is awaited for four fifths of the limit. */
+    @ParameterizedTest
+    @CsvSource({"true, false, 3", "false, false, 3", "true, true, 24", "false, true, 24"})
+    void holdersBehindACutThatLackNoLastingValueDoNotFailTheLeave(boolean hasReaders, boolean deletes, int seconds) {
+        Rights rights = hasReaders ? Rights.readOnly(List.of("n4", "n5")::contains) : Rights.ALL;
+        try (SimulatedCluster split = SimulatedCluster.of(5, TestSeeds.one(), node -> node.rights(rights))) {
+            split.nodes().stream().limit(hasReaders ? 5 : 3).forEach(node -> node.topic(ORDERS));
+            Topic<String, String> leaving = split.node("n1").topic(ORDERS);
+            leaving.put("16", "paid").block();
+            split.node("n2")
+                    .topic(ORDERS)
+                    .putAll(Map.of("17", "paid", "18", "paid"))
+                    .block();
+            split.advance(ofSeconds(30));
+            split.cut(List.of("n1"), List.of("n2", "n3"));
+            if (deletes) {
+                leaving.remove("18").block();
+            }
+            Flux.interval(ofMillis(100), split.scheduler())
+                    .concatMap(tick -> leaving.put("n1", "at " + tick, Put.owned()))
+                    .onErrorComplete()
+                    .subscribe();
+            split.advance(ofSeconds(5));
+
+            assertThat(Distances.timeOf(split, split.node("n1").leave(ofSeconds(30))))
+                    .isLessThan(ofSeconds(seconds));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 30, 55})
+    void connectionThatAFirewallHasJustSilencedIsNotAwaited(int secondsBefore) {
+        Topic<String, String> leaving = cluster.node("n1").topic(ORDERS);
+        held.put("17", "paid").block();
+        cluster.advance(ofSeconds(30));
+        cluster.cutSilently(List.of("n1"), List.of("n3"));
+        cluster.advance(ofSeconds(secondsBefore));
+        leaving.put("n1", "here", Put.owned()).block();
+
+        // The exchange that shows the silence times out after 2 s.
+        assertThat(Distances.timeOf(cluster, cluster.node("n1").leave(ofSeconds(30))))
+                .isLessThan(ofSeconds(2 + 3));
+    }
+
     @Test
     void holdersThatLeaveTogetherBothWarnOfUnconfirmedDeletes() {
         List<GossipNode> leaving = List.of(cluster.add("pair1"), cluster.add("pair2"));

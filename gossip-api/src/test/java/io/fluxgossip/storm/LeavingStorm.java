@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Mode;
@@ -29,11 +30,14 @@ import reactor.core.publisher.Mono;
 
 /**
  * One randomized run in which healthy members leave while some pairs of them can never connect. Topics have few
- * holders, and some have readers. A leave must succeed within 3 s, unless its node has writes that only members behind
+ * holders, and some have readers. A leave must succeed within 3 s, unless its node has lasting values that only members behind
  * such a cut could take. It must then name one of them. A successful leave loses no write that a staying member could
  * keep.
  */
 public final class LeavingStorm implements LongConsumer {
+
+    /** The prefix of keys whose values end with their writer. */
+    private static final String OWNED = "owned";
 
     @Override
     public void accept(long seed) {
@@ -52,6 +56,9 @@ public final class LeavingStorm implements LongConsumer {
         private final List<List<String>> cuts = new ArrayList<>();
         private final boolean areCutsSilent;
         private int writes;
+
+        /** Until then, a connection from before a silent cut may still be open. */
+        private Duration silentUntil = Duration.ZERO;
 
         Run(long seed) {
             random = new SplittableRandom(seed);
@@ -115,8 +122,8 @@ public final class LeavingStorm implements LongConsumer {
                 for (int left = random.nextInt(3); left > 0; left--) {
                     cut(oneOf(running().subList(1, running().size())));
                 }
-                // A connection from before a silent cut stays open for 90 s.
-                cluster.advance(ofSeconds(areCutsSilent ? 100 : oneOf(List.of(0, 1, 40))));
+                silentUntil = cluster.time().plusSeconds(areCutsSilent ? 100 : 0);
+                cluster.advance(ofSeconds(oneOf(List.of(0, 1, 40, 100))));
                 String leaving = "n2";
                 for (int left = Math.min(3, running().size() - 2); left > 0; left--) {
                     if (writes == 0 || random.nextBoolean()) {
@@ -147,7 +154,9 @@ public final class LeavingStorm implements LongConsumer {
                 for (String name : holdersOf(spec)) {
                     Topic<String, String> topic = cluster.node(name).topic(spec);
                     if (mayWrite(name, spec.name()) && random.nextBoolean()) {
-                        topic.put("k" + ++writes, name).block();
+                        boolean isOwned = random.nextInt(3) == 0;
+                        topic.put((isOwned ? OWNED : "k") + ++writes, name, isOwned ? Put.owned() : Put.plain())
+                                .block();
                     }
                 }
             }
@@ -162,6 +171,8 @@ public final class LeavingStorm implements LongConsumer {
             Set<String> needed = new TreeSet<>();
             held.forEach((spec, keys) -> needed.addAll(neededInVain(name, spec, keys)));
 
+            // An exchange needs 2 s to show that an open connection is silent.
+            Duration limit = ofSeconds(cluster.time().compareTo(silentUntil) < 0 ? 2 + 3 : 3);
             CompletableFuture<String> failure = cluster.node(name)
                     .leave(ofSeconds(30))
                     .thenReturn("")
@@ -175,7 +186,7 @@ public final class LeavingStorm implements LongConsumer {
                     + ": " + failure.join();
             if (needed.isEmpty()) {
                 assertThat(failure.join()).as(run).isEmpty();
-                assertThat(time).as(run).isLessThanOrEqualTo(ofSeconds(3));
+                assertThat(time).as(run).isLessThanOrEqualTo(limit);
             }
             if (!failure.join().isEmpty()) {
                 assertThat(needed).as(run).anyMatch(member -> failure.join().contains(member + " "));
@@ -188,9 +199,13 @@ public final class LeavingStorm implements LongConsumer {
                 if (mayWrite(name, spec.name()) && !keepers.isEmpty()) {
                     assertThat(keepers.stream().flatMap(other -> cluster.node(other).topic(spec).keys().stream()))
                             .as(run)
-                            .containsAll(keys);
+                            .containsAll(lasting(keys));
                 }
             });
+        }
+
+        private static List<String> lasting(Set<String> keys) {
+            return keys.stream().filter(key -> !key.startsWith(OWNED)).toList();
         }
 
         /**
@@ -200,8 +215,10 @@ public final class LeavingStorm implements LongConsumer {
             List<String> others = holdersOf(spec).stream()
                     .filter(other -> !other.equals(name))
                     .toList();
-            Predicate<String> lacks =
-                    other -> !cluster.node(other).topic(spec).keys().containsAll(keys);
+            Predicate<String> lacks = other -> !cluster.node(other)
+                    .topic(spec)
+                    .keys()
+                    .containsAll(mayWrite(name, spec.name()) ? lasting(keys) : keys);
             if (!mayWrite(name, spec.name())) {
                 // "The leave() of a member that may only read can wait for entries that no member accepts from it."
                 return others.stream().filter(lacks).toList();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,11 @@ final class KeysAtMember extends KeyProof {
         handedOver = null;
         hasStartedExchange = false;
         unrepaired.clear();
+    }
+
+    @Override
+    public @Nullable Set<Long> lackedKeys() {
+        return hasAnswer() && comparedUpTo == KeyRanges.POSITIONS ? missingWrites.keySet() : null;
     }
 
     private void addLastWriteOf(long keyHash) {

@@ -6,6 +6,7 @@ import io.fluxgossip.protocol.membership.Discovery;
 import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -23,24 +24,21 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
 
     /** Returns whether a silent or unmet member may take lasting values that would be lost. */
     boolean risksValues() {
-        if (isReplaced()) {
+        if (isReplaced(catchUp::holdsValues)) {
             return false;
         }
-        List<NodeId> holders = unconfirmedHolders();
+        List<NodeId> holders = unconfirmedHolders(catchUp::holdsValues);
         return (!holders.isEmpty() || members.discovery().hasUnmetMembers())
-                && lastingValues(topic)
-                        .map(Entry::origin)
-                        .anyMatch(origin -> catchUp.handsOverWritesOf(origin) && !isLeftTo(origin.life(), holders));
+                && catchUp.values().anyMatch(value -> !isLeftTo(value.origin().life(), holders));
     }
 
     /**
-     * A writer is not awaited for its own writes if it is suspected, or if what it lacks can be the writes of this
-     * node. Otherwise it has to confirm, since it may have restarted or reopened the topic. Any other holder needs
-     * them.
+     * A suspected writer is not awaited for its own writes, unless another holder may need them. One that is alive has
+     * to confirm, since it may have restarted or reopened the topic.
      */
     private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
         return unconfirmed.contains(writer)
-                && (!members.isAlive(writer) || (topic.hasWritten() && catchUp.isBehindByRelay(writer)))
+                && !members.isAlive(writer)
                 && unconfirmed.stream()
                         .noneMatch(other ->
                                 !other.equals(writer) && topic.holders().holds(other));
@@ -49,8 +47,8 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
     /** Returns whether no keeper has confirmed the deletes, although a silent, unmet or failed one may exist. */
     boolean leavesDeletes() {
         return topic.hasDeletedLastingValue()
-                && !isReplaced()
-                && (!unconfirmedHolders().isEmpty()
+                && !isReplaced(catchUp::isDone)
+                && (!unconfirmedHolders(catchUp::isDone).isEmpty()
                         || members.discovery().unknownCount() > 0
                         || topic.audits().isHolderLost());
     }
@@ -61,8 +59,8 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         boolean keepsEvents = topic.hasWritten()
                 && topic.replica().holdsEvents()
                 && topic.replica().size() > 0;
-        if ((keepsEvents || topic.hasDeletedLastingValue()) && !isReplaced()) {
-            List<NodeId> holders = unconfirmedHolders();
+        if ((keepsEvents || topic.hasDeletedLastingValue()) && !isReplaced(catchUp::isDone)) {
+            List<NodeId> holders = unconfirmedHolders(catchUp::isDone);
             return (discovery.isDiscovering() || !holders.isEmpty())
                     && catchUp.origins().anyMatch(origin -> !isLeftTo(origin.life(), holders));
         }
@@ -73,14 +71,14 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
                 && keepers().noneMatch(discovery::isFirstEstablishedReporter);
     }
 
-    private boolean isReplaced() {
-        return keepers().anyMatch(member -> catchUp.isDone(member) && members.isStaying(member));
+    private boolean isReplaced(Predicate<NodeId> hasConfirmed) {
+        return keepers().anyMatch(member -> hasConfirmed.test(member) && members.isStaying(member));
     }
 
     /** Readers count only until some holder has confirmed. */
-    List<NodeId> unconfirmedHolders() {
-        return (catchUp.holders().anyMatch(catchUp::isDone) ? keepers() : catchUp.holders())
-                .filter(member -> !catchUp.isDone(member) && !members.isLeaving(member))
+    List<NodeId> unconfirmedHolders(Predicate<NodeId> hasConfirmed) {
+        return (catchUp.holders().anyMatch(hasConfirmed) ? keepers() : catchUp.holders())
+                .filter(member -> !hasConfirmed.test(member) && !members.isLeaving(member))
                 .toList();
     }
 
@@ -104,7 +102,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         return lastingValues(topic).findAny().isPresent();
     }
 
-    private static Stream<Entry> lastingValues(OpenTopic topic) {
+    static Stream<Entry> lastingValues(OpenTopic topic) {
         return topic.isBuiltIn() || topic.replica().holdsEvents()
                 ? Stream.empty()
                 : StreamSupport.stream(topic.replica().liveEntries().spliterator(), false)

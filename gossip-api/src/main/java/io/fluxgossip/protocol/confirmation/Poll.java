@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 abstract class Poll {
 
     final Map<NodeId, Receipt> answers = new LinkedHashMap<>();
-    private final Runnable onChange;
+    final Runnable onChange;
 
     /** The last time at which a member has come closer to a confirmation; 0 if none has. */
     private long progressMillis;

@@ -10,6 +10,7 @@ import io.fluxgossip.protocol.message.Message.ReceiptRequest;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,11 @@ interface StateProof {
     boolean usesWatermarks();
 
     // If the member is the target
+
+    /** Returns the hashes of all keys whose writes the member may lack; null until all keys have been compared. */
+    default @Nullable Set<Long> lackedKeys() {
+        return null;
+    }
 
     /** Sends or offers the writes that the member has reported as missing. */
     default void repair(NodeId member, WriteTransfer transfer) {}
