@@ -304,4 +304,27 @@ class TrackTest {
                     .isEqualTo(isPut ? 1 : 0);
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void putOfAnyNodeWarnsWhileTheStreamIsOpen(String writer) {
+        TopicSpec<String, String> spec = TopicSpec.of("cursors-" + writer, Codec.utf8(), Codec.utf8());
+        Topic<String, String> writing = cluster.node(writer).topic(spec);
+        try (LogLines log = new LogLines()) {
+            writing.put("a", "earlier").block();
+            cluster.advance(ofSeconds(1));
+            node.topic(spec).track("a", "start", GRACE, Flux.never()).subscribe();
+            cluster.advance(ofSeconds(1));
+            writing.put("untracked", "v")
+                    .then(writing.put("a", "v", Put.expiring(GRACE)))
+                    .block();
+            cluster.advance(ofSeconds(1));
+            assertThat(log.count("tracked value of topic '" + spec.name())).isZero();
+
+            writing.putAll(Map.of("a", "moved")).block();
+            cluster.advance(ofSeconds(1));
+
+            assertThat(log.count("tracked value of topic '" + spec.name())).isEqualTo(1);
+        }
+    }
 }

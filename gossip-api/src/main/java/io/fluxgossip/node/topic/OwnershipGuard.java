@@ -40,9 +40,8 @@ public final class OwnershipGuard {
         }
     }
 
-    /** Warns once if the key of a stream that has ended has a value with neither owner nor lifetime. */
-    void checkEndOfTracked(@Nullable Entry held) {
-        if (held != null && held.isShown() && !held.expires() && !hasWarnedOfTracked.getAndSet(true)) {
+    void warnOfTrackedValue() {
+        if (!hasWarnedOfTracked.getAndSet(true)) {
             LOG.warn(
                     "{}: a tracked value of topic '{}' stays for ever, since a put has taken its owner away. Change"
                             + " tracked values with update, on the node that tracks them",

@@ -8,7 +8,9 @@ import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.loop.WaitingCalls;
 import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.store.Replica;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,6 +69,16 @@ final class TrackedKeys {
         streamsCompleted.complete();
     }
 
+    /** Warns if a write of any node has given a tracked key a value with neither owner nor lifetime. */
+    void onUpdates(List<Update> updates) {
+        for (int i = 0; !claims.isEmpty() && i < updates.size(); i++) {
+            Entry entry = updates.get(i).entry();
+            if (entry != null && entry.isShown() && !entry.expires() && claims.containsKey(entry.key())) {
+                ownership.warnOfTrackedValue();
+            }
+        }
+    }
+
     /** One subscription. If it ends while its write is waiting, it writes nothing. */
     private final class Claim {
         private final PendingWrite write;
@@ -105,7 +117,6 @@ final class TrackedKeys {
             boolean wasLast = claims.remove(write.key(), this);
             Entry held = replica.get(write.key());
             if (!wasLast || held == null || !isOwnedHere(held)) {
-                ownership.checkEndOfTracked(held);
                 return false;
             }
             writer.apply(new PendingWrite(write.key(), grace == null ? null : held.value(), grace, null));

@@ -53,6 +53,7 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
 
     @Override
     void updateValues(List<Update> updates) {
+        tracked.onUpdates(updates);
         publish(updates);
     }
 
