@@ -4,6 +4,7 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.codec.EventCodec;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.protocol.merge.MergeKind;
 import io.fluxgossip.protocol.merge.MergeSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,14 +34,20 @@ public record SpecParts<K, V>(
      * enough, since different codecs or functions may have the same text.
      */
     public String difference(TopicConfig config, SpecParts<?, ?> other, TopicConfig otherConfig) {
+        if (isOfEvents() != other.isOfEvents() || mergeKind() != other.mergeKind()) {
+            return "the kind of topic. Give each kind a name of its own";
+        }
         Map<String, @Nullable Object> differing = settings(config);
         differing.entrySet().removeAll(other.settings(otherConfig).entrySet());
         return String.join(", and in ", differing.keySet()) + ". Keep the spec in a constant";
     }
 
+    private @Nullable MergeKind mergeKind() {
+        return merging == null ? null : merging.kind();
+    }
+
     private Map<String, @Nullable Object> settings(TopicConfig config) {
         Map<String, @Nullable Object> byName = new LinkedHashMap<>();
-        byName.put("whether they are for events", isOfEvents());
         byName.put("mode", config.mode());
         byName.put("dissemination", config.dissemination());
         byName.put("reconciliation", config.reconciliation());
@@ -54,8 +61,8 @@ public record SpecParts<K, V>(
         byName.put("durable", config.fsync());
         byName.put("partial", config.isPartial());
         byName.put("failOnUnreadable", failsOnUnreadable);
-        byName.put(isOfEvents() ? "keep" : "expiring", lease);
-        byName.put("the kind of merging topic, or its expiring or owned", merging);
+        byName.put(isOfEvents() ? "keep" : "expiring", merging == null ? lease : merging.ttlMillis());
+        byName.put("owned", merging != null && merging.owned());
         byName.put("the codec of the keys", keys);
         byName.put("the codec of the values, or its mapper or merge function", values);
         return byName;

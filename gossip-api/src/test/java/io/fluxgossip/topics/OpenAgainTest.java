@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.EventSpec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.MergingSpec;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.model.Topology;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +67,27 @@ class OpenAgainTest {
         node.topic(spec);
 
         assertThatThrownBy(() -> node.topic(spec.keep(ofHours(1)))).hasMessageContaining("they differ in keep.");
+    }
+
+    @Test
+    void errorNamesTheSettingOfAMergingTopic() {
+        MergingSpec<CounterTopic<String>> spec = TopicSpec.counter("c", Codec.utf8());
+        node.topic(spec);
+
+        assertThatThrownBy(() -> node.topic(spec.owned())).hasMessageContaining("they differ in owned.");
+        assertThatThrownBy(() -> node.topic(spec.expiring(ofHours(1))))
+                .hasMessageContaining("they differ in expiring.");
+    }
+
+    @Test
+    void errorNamesOnlyTheKindIfThatDiffers() {
+        node.topic(TopicSpec.counter("c", Codec.utf8()));
+
+        assertThat(List.<ThrowingCallable>of(
+                        () -> node.topic(TopicSpec.of("c", Codec.utf8(), Codec.utf8())),
+                        () -> node.topic(TopicSpec.set("c", Codec.utf8(), Codec.utf8())),
+                        () -> node.topic(TopicSpec.events("c", Codec.utf8()))))
+                .allSatisfy(open -> assertThatThrownBy(open).hasMessageContaining("they differ in the kind of topic."));
     }
 
     @Test

@@ -66,7 +66,8 @@ final class Pem {
                     + " it with: openssl pkey -in FILE -out NEW_FILE");
         }
         if (block == null) {
-            throw new IllegalArgumentException(file + " holds no private key in PEM format");
+            throw new IllegalArgumentException(file + " holds no private key in PEM format; convert a DER file with"
+                    + " 'openssl pkey -inform DER', or read a key store with Tls.keyStore");
         }
         try {
             byte[] bytes = block.group(1).equals("PRIVATE KEY") ? decode(block) : toPkcs8(decode(block), publicKey);

@@ -105,6 +105,17 @@ class PemTest {
         assertThatThrownBy(() -> Pem.credentials(wide, good, good)).hasMessage(message);
     }
 
+    @Test
+    void binaryKeyIsRefusedWithTheCommandThatConvertsIt() throws Exception {
+        X509Bundle bundle = shared(Algorithm.ecp256);
+        Path certificate = file("tls.crt", bundle.getCertificatePEM());
+        Path key = Files.write(
+                folder.resolve("key.der"), bundle.getKeyPair().getPrivate().getEncoded());
+
+        assertThatThrownBy(() -> Pem.credentials(certificate, key, certificate))
+                .hasMessageContainingAll("key.der holds no private key", "openssl pkey -inform DER");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void traditionalEncryptedKeyIsRefusedForThat(String label) {
