@@ -25,8 +25,6 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class RateLimit {
 
-    private static final int MAX_KEYS = 1_000_000;
-
     /** The requests that have passed, by window and client. */
     private final CounterTopic<String> used;
 
@@ -45,14 +43,11 @@ public final class RateLimit {
 
     RateLimit(GossipNode node, int limit, Duration window, Scheduler clock) {
         Duration ttl = window.multipliedBy(2); // An entry is read in its own window and in the next one.
-        this.used = node.topic(TopicSpec.counter("used", Codec.utf8())
-                .expiring(ttl)
-                .tombstoneTtl(ttl)
-                .maxKeys(MAX_KEYS));
+        this.used =
+                node.topic(TopicSpec.counter("used", Codec.utf8()).expiring(ttl).tombstoneTtl(ttl));
         this.debts = node.topic(TopicSpec.of("debts", Codec.utf8(), Codec.json(Long.class))
                 .expiring(ttl)
-                .tombstoneTtl(ttl)
-                .maxKeys(MAX_KEYS));
+                .tombstoneTtl(ttl));
         this.limit = limit;
         this.windowMillis = window.toMillis();
         this.clock = clock;

@@ -1,8 +1,12 @@
 package io.fluxgossip.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.Gauge;
@@ -11,6 +15,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,6 +136,21 @@ class RateLimitTest {
                             .containsOnly(0.0);
                 }
             }
+        }
+    }
+
+    @Test
+    void crowdOfClientsLeavesHeapForOtherTopics() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1, spec -> spec.heapBudget(100_000_000))) {
+            RateLimit limit = limitsOf(cluster).get(0);
+            Flux<Boolean> crowd = Flux.range(0, 200_000).concatMap(client -> limit.mayPass("client-" + client));
+
+            assertThatThrownBy(crowd::blockLast).hasMessageContainingAll("'used'", "100000 keys");
+            Topic<String, String> articles =
+                    cluster.node("n1").topic(TopicSpec.of("articles", Codec.utf8(), Codec.utf8()));
+            articles.putAll(Flux.range(0, 20_000).map(number -> Map.entry("a" + number, "x".repeat(200))))
+                    .block();
+            assertThat(articles.size()).isEqualTo(20_000);
         }
     }
 
