@@ -14,25 +14,10 @@ import reactor.util.Loggers;
  * Passes each report of the core to the parts of the node that it concerns. A report is an {@link Effect} that
  * only informs the node, for example that a member has changed or a write is confirmed.
  */
-final class ReportDispatcher implements Effect.Listener {
+record ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters, LimitWatch limits)
+        implements Effect.Listener {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
-
-    private final NodeId self;
-    private final LocalTopics topics;
-    private final Members members;
-    private final Waits waits;
-    private final Meters meters;
-    private final LimitWatch limits;
-
-    ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters, LimitWatch limits) {
-        this.limits = limits;
-        this.self = self;
-        this.topics = topics;
-        this.members = members;
-        this.waits = waits;
-        this.meters = meters;
-    }
 
     /** Passes a topic's new mode to the topic. */
     @Override

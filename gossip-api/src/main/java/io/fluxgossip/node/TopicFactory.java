@@ -41,47 +41,19 @@ import reactor.core.publisher.Mono;
  * services that all topics of the node share. {@link LocalTopics} then registers the topic and opens it in the
  * core.
  */
-final class TopicFactory {
-
-    private final Loop loop;
-    private final GossipCore core;
-    private final Pipeline pipeline;
-    private final Meters meters;
-    private final NodeSettings settings;
-    private final Members members;
-    private final Joining joining;
-    private final Waits waits;
-    private final Connections connections;
-    private final ViewEngine viewEngine;
-    private final LogBudget logBudget;
-    private final HealthMonitor health;
-
-    TopicFactory(
-            Loop loop,
-            GossipCore core,
-            Pipeline pipeline,
-            Meters meters,
-            NodeSettings settings,
-            Members members,
-            Joining joining,
-            Waits waits,
-            Connections connections,
-            ViewEngine viewEngine,
-            LogBudget logBudget,
-            HealthMonitor health) {
-        this.loop = loop;
-        this.core = core;
-        this.pipeline = pipeline;
-        this.meters = meters;
-        this.settings = settings;
-        this.members = members;
-        this.joining = joining;
-        this.waits = waits;
-        this.connections = connections;
-        this.viewEngine = viewEngine;
-        this.logBudget = logBudget;
-        this.health = health;
-    }
+record TopicFactory(
+        Loop loop,
+        GossipCore core,
+        Pipeline pipeline,
+        Meters meters,
+        NodeSettings settings,
+        Members members,
+        Joining joining,
+        Waits waits,
+        Connections connections,
+        ViewEngine viewEngine,
+        LogBudget logBudget,
+        HealthMonitor health) {
 
     /**
      * Creates a topic that is not open in the core yet.
@@ -100,7 +72,6 @@ final class TopicFactory {
             boolean mayBeHeldBack,
             @Nullable Supplier<Mono<Void>> journalBarrier,
             Mono<Void> leave) {
-
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
         RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());

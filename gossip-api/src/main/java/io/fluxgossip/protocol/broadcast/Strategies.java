@@ -9,35 +9,16 @@ import io.fluxgossip.protocol.membership.QuorumMembers;
 import io.fluxgossip.protocol.topic.OpenTopic;
 
 /** Creates the {@link Strategy} of one topic, as a visitor of the configured {@link Dissemination}. */
-final class Strategies implements Dissemination.Cases<Strategy> {
-
-    private final CoreContext context;
-    private final Peers peers;
-    private final ConnectionPool links;
-    private final KnownNodes nodes;
-    private final QuorumMembers quorumMembers;
-    private final OpenTopic topic;
-    private final PushTargets targets;
-    private final PullRequests pulls;
-
-    Strategies(
-            CoreContext context,
-            Peers peers,
-            ConnectionPool links,
-            KnownNodes nodes,
-            QuorumMembers quorumMembers,
-            OpenTopic topic,
-            PushTargets targets,
-            PullRequests pulls) {
-        this.context = context;
-        this.peers = peers;
-        this.links = links;
-        this.nodes = nodes;
-        this.quorumMembers = quorumMembers;
-        this.topic = topic;
-        this.targets = targets;
-        this.pulls = pulls;
-    }
+record Strategies(
+        CoreContext context,
+        Peers peers,
+        ConnectionPool links,
+        KnownNodes nodes,
+        QuorumMembers quorumMembers,
+        OpenTopic topic,
+        PushTargets targets,
+        PullRequests pulls)
+        implements Dissemination.Cases<Strategy> {
 
     @Override
     public Strategy flood(Dissemination.Flood flood) {
