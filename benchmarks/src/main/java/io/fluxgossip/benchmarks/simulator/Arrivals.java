@@ -3,6 +3,7 @@ package io.fluxgossip.benchmarks.simulator;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.Effect;
+import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,10 @@ final class Arrivals {
     /** Records an arrival if the change is the awaited write, on a node other than its writer. */
     void changed(NodeId node, Effect.Changed changed, Duration now) {
         boolean elsewhere = awaited != null && !awaited.origin().equals(node);
-        if (elsewhere && changed.updates().stream().anyMatch(update -> update.isOf(awaited))) {
+        if (elsewhere
+                && changed.updates().stream()
+                        .map(Update::entry)
+                        .anyMatch(entry -> entry != null && entry.version().equals(awaited))) {
             missing--;
             boolean pushed = currentNotice instanceof Message.Push push && !repairs.contains(push);
             arrivals.add(new Arrival(now.toMillis() - writtenMillis, !pushed));

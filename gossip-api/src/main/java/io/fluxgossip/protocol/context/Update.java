@@ -2,7 +2,6 @@ package io.fluxgossip.protocol.context;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Version;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +29,6 @@ public record Update(
     /** Whether the key is left without a value. */
     public boolean isDelete() {
         return entry == null || entry.isTombstone();
-    }
-
-    /** Whether the key has changed to the write with this version. */
-    public boolean isOf(@Nullable Version version) {
-        return entry != null && entry.version().equals(version);
     }
 
     public static Update of(Entry entry, @Nullable Entry previous) {
