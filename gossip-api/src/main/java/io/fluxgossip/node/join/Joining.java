@@ -51,7 +51,6 @@ public final class Joining {
     private final OneTimeSignal allKnownSignal = new OneTimeSignal();
 
     private volatile boolean hasRandomPort;
-
     private boolean hasFoundCluster;
     private volatile boolean givesUpFailedSeeds;
     private volatile boolean isWaitingForFailedSeeds;

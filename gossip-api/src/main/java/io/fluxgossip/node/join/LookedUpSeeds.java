@@ -44,7 +44,6 @@ public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements 
      * @param failureListener receives the reason when a lookup fails, and null when one succeeds
      */
     record NodeContext(Scheduler timers, Consumer<@Nullable String> failureListener) {
-
         /** Applies if the subscriber is not a node. */
         private static final NodeContext NONE = new NodeContext(Schedulers.parallel(), reason -> {});
 

@@ -32,7 +32,6 @@ public final class OutdatedTopics {
      * @param cutoffMillis the time {@code tombstoneTtl} before the opening
      */
     private record Suspect(long storedMillis, long cutoffMillis, long openedMillis) {
-
         Duration age() {
             return Duration.ofSeconds((openedMillis - storedMillis) / 1_000);
         }

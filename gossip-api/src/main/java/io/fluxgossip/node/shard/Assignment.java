@@ -18,7 +18,6 @@ record Assignment(Map<String, Seat> seats, int atLeast) {
 
     /** The part of a {@link Candidacy} on which the assignment depends. */
     record Seat(String member, boolean isActive, boolean isResting, boolean isLegacy, long claim) {
-
         private long rank(long rowHash) {
             return Hashing.hash(Hashing.hash(member), rowHash);
         }

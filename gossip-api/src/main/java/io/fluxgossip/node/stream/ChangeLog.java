@@ -55,7 +55,6 @@ public final class ChangeLog<K extends Comparable<K>, V> {
     /** The changes from position {@code first} on. Slots are written once. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or printed
     private record Window<K, V>(long first, LoggedChange<K, V>[] slots) {
-
         @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of generic types
         Window(long first, int slotCount) {
             this(first, new LoggedChange[slotCount]);

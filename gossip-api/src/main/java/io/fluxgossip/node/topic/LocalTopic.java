@@ -406,7 +406,6 @@ public abstract sealed class LocalTopic<K, V> implements ReplicatedTopic permits
 
     /** Completes all streams after their subscribers have received the last changes. Calls continue to work. */
     public void completeStreams() {
-
         modeSubscribers.completeStreams();
         windowSubscribers.completeStreams();
         agreement.completeStreams();

@@ -71,7 +71,6 @@ final class DigestPoll extends Poll {
             boolean needsAll,
             ProvenMembers proven,
             Predicate<NodeId> startsWithKeys) {
-
         long patienceMillis() {
             return Math.min(lateMillis, MAX_PATIENCE_MILLIS);
         }

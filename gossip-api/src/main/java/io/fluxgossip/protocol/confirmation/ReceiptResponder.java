@@ -87,7 +87,6 @@ final class ReceiptResponder {
 
     /** Answers a request, and keeps it if some of its writes are not held yet.  */
     void onRequest(NodeId peer, ReceiptRequest request) {
-
         PendingRequest received = new PendingRequest(peer, request);
         boolean isFinished = received.answerIfChanged();
         if (isFinished) {

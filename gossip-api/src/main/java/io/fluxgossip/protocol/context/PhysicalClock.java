@@ -54,7 +54,6 @@ public final class PhysicalClock {
      * @param leadMillis how far it was ahead of the own clock
      */
     private record PeerClock(long offsetMillis, long leadMillis, long errorMillis, long readMillis) {
-
         /** Returns the offset within the range of error that is nearest to the given one. */
         long nearestTo(long otherOffsetMillis) {
             return Math.max(offsetMillis - errorMillis, Math.min(otherOffsetMillis, offsetMillis + errorMillis));

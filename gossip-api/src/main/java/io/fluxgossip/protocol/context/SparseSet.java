@@ -69,7 +69,6 @@ public final class SparseSet<T> extends AbstractSet<T> {
             return one;
         }
         return new Iterator<>() {
-
             @Override
             public boolean hasNext() {
                 return one.hasNext();

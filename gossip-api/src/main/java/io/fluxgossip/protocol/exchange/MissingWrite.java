@@ -46,7 +46,6 @@ final class MissingWrite {
      * @param isAsked whether it has been sent a request since all holders were last asked
      */
     record Holder(NodeId peer, long upTo, Evidence evidence, int hops, boolean isAsked) {
-
         private Holder asked(boolean isNowAsked) {
             return new Holder(peer, upTo, evidence, hops, isNowAsked);
         }

@@ -87,7 +87,6 @@ public final class PushQueue {
      * @param changes the number of writes since the last push, for the count of conflated ones
      */
     public record Lacking(NodeId origin, long after, long changes) {
-
         /** Compares like {@code equals}, which a JVM would have to generate during its first push. */
         public boolean isSameAs(Lacking other) {
             return after == other.after && changes == other.changes && origin.equals(other.origin);

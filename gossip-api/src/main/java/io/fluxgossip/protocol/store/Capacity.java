@@ -47,7 +47,6 @@ public final class Capacity {
 
     /** The room that writes need in addition to the entries that they replace. */
     public record Need(long keys, long bytes, long heapBytes) {
-
         public static final Need NONE = new Need(0, 0, 0);
 
         public Need plus(Need other) {

@@ -74,7 +74,6 @@ public final class ExpectedPeerState {
 
     /** Identifies a write by its history and timestamp. */
     private record Write(History history, long timestamp) {
-
         boolean isLaterThan(Write other) {
             return new Version(timestamp, history.origin())
                             .compareTo(new Version(other.timestamp, other.history.origin()))

@@ -70,7 +70,6 @@ final class Restamping {
      * @param leaseMillis the time on the clock for lifetimes
      */
     List<Update> moveWrites(@Nullable NodeId abandonedOrigin, long leaseMillis) {
-
         keyIndex.stream()
                 .filter(entry ->
                         entry.timestamp() > maxTimestamp || entry.origin().equals(abandonedOrigin))

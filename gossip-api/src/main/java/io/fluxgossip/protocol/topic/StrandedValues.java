@@ -74,7 +74,6 @@ public final class StrandedValues {
 
     /** Forgets the lacks that have ended, and returns the writers to ask for their digests. */
     public List<NodeId> review() {
-
         if (lacks.isEmpty()) {
             return List.of();
         }

@@ -61,7 +61,6 @@ final class EnvelopeFormat {
      */
     private record Kind<T>(
             int number, Class<T> type, FieldWriter.Encoder<T> encoder, FieldReader.Parser<? extends Frame> parser) {
-
         void write(Object content, FieldWriter out) {
             out.nested(number << Tags.SHIFT | Tags.LENGTH, type.cast(content), encoder);
         }
