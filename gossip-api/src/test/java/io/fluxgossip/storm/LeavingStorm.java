@@ -30,9 +30,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * One randomized run in which healthy members leave while some pairs of them can never connect. Topics have few
- * holders, and some have readers. A leave must succeed within 3 s, unless its node has lasting values that only members behind
- * such a cut could take. It must then name one of them. A successful leave loses no write that a staying member could
- * keep.
+ * holders, and some have readers. A leave must succeed within 3 s, unless its node has values without an owner that
+ * only members behind such a cut could take. It must then name one of them. A successful leave loses no such value that
+ * a staying member could keep.
  */
 public final class LeavingStorm implements LongConsumer {
 

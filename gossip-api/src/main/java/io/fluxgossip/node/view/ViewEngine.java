@@ -260,8 +260,8 @@ public final class ViewEngine {
 
         /**
          * Ends the stream. If a shared source has completed before the first result, its last state may be too old for
-         * this subscriber, which then starts that source afresh. A stream without a result completes only when its other
-         * sources have answered, since a converged one has to be confirmed or fail.
+         * this subscriber, which then starts that source afresh. A stream without a result completes only when its
+         * other sources have answered, since a converged one has to be confirmed or fail.
          */
         void onEnded(@Nullable Throwable failure) {
             startIfPossible();
