@@ -9,11 +9,17 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
+import io.fluxgossip.protocol.message.DigestRequest;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +87,25 @@ class StrandedValuesTest {
 
         assertThat(reportingNodes()).isEqualTo(2);
         assertThat(log.count(REASON)).isEqualTo(2);
+    }
+
+    @Test
+    void writerRequestsNoValueThatAReaderOffers() {
+        start(FLAGS, 1);
+        cluster.crash("n1");
+        cluster.restart("n1").topic(FLAGS).put("other", "on").block();
+        List<DigestRequest.Writes> requests = new ArrayList<>();
+        Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> {
+            if (message instanceof Message.Exchange exchange) {
+                exchange.requests().stream()
+                        .filter(DigestRequest.Writes.class::isInstance)
+                        .forEach(request -> requests.add((DigestRequest.Writes) request));
+            }
+        });
+
+        cluster.advance(ofMinutes(2));
+
+        assertThat(requests).isNotEmpty().allMatch(request -> request.wanted().isEmpty());
     }
 
     @Test
