@@ -338,11 +338,10 @@ public final class SeedSearch {
                 joining++;
             } else if (failure instanceof ConnectException) {
                 closed++;
-            } else if (failure instanceof ConnectionRefusedException refused && refused.reason() != Reason.OTHER) {
-                if (refusal == null) {
-                    refusal =
-                            seed.address + (refused.isByPeer() ? " refuses this node: " : ": ") + refused.getMessage();
-                }
+            } else if (failure instanceof ConnectionRefusedException refused
+                    && refused.reason() != Reason.OTHER
+                    && refusal == null) {
+                refusal = seed.address + (refused.isByPeer() ? " refuses this node: " : ": ") + refused.getMessage();
             }
         }
         return new Evidence(hasAddressList, seeds.size(), self, joining, closed, Optional.ofNullable(refusal));
