@@ -439,6 +439,47 @@ class LastCopyTest {
     }
 
     @Test
+    void comparisonOfALargeTopicGoesOnAfterEachInterruption() {
+        Topic<String, String> leaving = cluster.node("n1").topic(ORDERS);
+        leaving.putAll(Flux.range(0, 30_000).map(number -> Map.entry("k" + number, "v")))
+                .block();
+        cluster.runUntilConverged();
+        cluster.latency(ofMillis(300)).advance(ofSeconds(30));
+        Flux.interval(ofMillis(50), cluster.scheduler())
+                .concatMap(tick -> held.put("n3", "v" + tick).then(leaving.put("n1", "v" + tick)))
+                .onErrorComplete()
+                .subscribe();
+        cluster.advance(ofSeconds(2));
+
+        CompletableFuture<Void> left = cluster.node("n1").leave(ofSeconds(30)).toFuture();
+        for (int interruption = 0; interruption < 5 && !left.isDone(); interruption++) {
+            cluster.advance(ofSeconds(4));
+            cluster.cut(List.of("n1"), List.of("n3"));
+            cluster.advance(ofSeconds(3));
+            cluster.heal();
+        }
+
+        assertThat(left).isCompleted();
+    }
+
+    @Test
+    void readerDoesNotWaitToHandEndedValuesToAnotherReader() {
+        Rights rights = Rights.readOnly(name -> !name.equals("n3"));
+        try (SimulatedCluster split = SimulatedCluster.of(3, TestSeeds.one(), node -> node.rights(rights))) {
+            Topic<String, String> writer = split.topics(ORDERS).get(2);
+            split.advance(ofSeconds(15));
+            split.cut(List.of("n2"), List.of("n3"));
+            Distances.timeOf(
+                    split,
+                    writer.put("n3", "here", Put.owned()).then(split.node("n3").leave()));
+            split.advance(ofSeconds(15));
+
+            assertThat(Distances.timeOf(split, split.node("n1").leave(ofSeconds(30))))
+                    .isLessThan(ofSeconds(3));
+        }
+    }
+
+    @Test
     void holdersThatLeaveTogetherBothWarnOfUnconfirmedDeletes() {
         List<GossipNode> leaving = List.of(cluster.add("pair1"), cluster.add("pair2"));
         leaving.forEach(node -> node.topic(ORDERS).put("17", "open").block());

@@ -171,8 +171,8 @@ public final class LeavingStorm implements LongConsumer {
             Set<String> needed = new TreeSet<>();
             held.forEach((spec, keys) -> needed.addAll(neededInVain(name, spec, keys)));
 
-            // An exchange needs 2 s to show that an open connection is silent.
-            Duration limit = ofSeconds(cluster.time().compareTo(silentUntil) < 0 ? 2 + 3 : 3);
+            // An exchange that the cut interrupts times out after 2 s. Only the next one, 4 s later, proves silence.
+            Duration limit = ofSeconds(cluster.time().compareTo(silentUntil) < 0 ? 2 + 4 + 3 : 3);
             CompletableFuture<String> failure = cluster.node(name)
                     .leave(ofSeconds(30))
                     .thenReturn("")
