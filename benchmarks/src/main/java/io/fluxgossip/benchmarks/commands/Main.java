@@ -158,7 +158,7 @@ public final class Main {
                     out.write(
                             section,
                             quick ? arguments : command,
-                            GossipTables.of(GossipTrial.ofAll(size, quick, progress)));
+                            GossipTables.of(size, GossipTrial.ofAll(size, quick, progress)));
                 }
                 case BURSTS ->
                     out.write(

@@ -38,8 +38,8 @@ public final class GossipTrial {
     /** Percentage of all cores from which on they count as saturated. */
     private static final double SATURATED_PERCENT = 80;
 
-    /** Writes per second of the busy load, of all nodes together. */
-    private static final int BUSY_RATE = 20;
+    /** Deliveries per second of the busy load, to all nodes together. Two cores sustain that with most systems. */
+    private static final int BUSY_DELIVERIES = 320;
 
     /** The optimizing compiler would occupy the cores for longer than a trial takes. */
     private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
@@ -81,6 +81,11 @@ public final class GossipTrial {
         this.nodes = nodes;
         this.shortening = shortening;
         observations = new Observations(nodes);
+    }
+
+    /** Returns the writes per second of the busy load, of all nodes together. */
+    public static int busyRate(int nodes) {
+        return Math.max(1, BUSY_DELIVERIES / nodes);
     }
 
     /** Measures each system once, in a new JVM. Leaves Serf out if it is not installed. */
@@ -168,12 +173,12 @@ public final class GossipTrial {
     }
 
     private void measureWrites(Usage idle) throws InterruptedException {
-        write(BUSY_RATE, 64); // The warm-up.
+        write(busyRate(nodes), 64); // The warm-up.
         Load slow = write(1, 10);
         FigureLine.print(Figure.SLOW_MEDIAN, slow.percentile(50));
 
         Usage before = usage();
-        Load busy = write(BUSY_RATE, 100);
+        Load busy = write(busyRate(nodes), 100);
         Thread.sleep(3_000 / shortening); // Gossip repeats an update after its last delivery.
         Usage all = usage().since(before);
         double bytes = all.bytes - idle.bytes * all.nanos / idle.nanos;

@@ -15,15 +15,15 @@ public final class GossipTables {
 
     private GossipTables() {}
 
-    public static String of(Map<Library, Map<Figure, Double>> results) {
-        return table(results, EnumSet.range(Figure.SLOW_MEDIAN, Figure.MISSING)) + "\n"
-                + table(results, EnumSet.range(Figure.START, Figure.FALSE_ALARMS))
+    public static String of(int nodes, Map<Library, Map<Figure, Double>> results) {
+        return table(nodes, results, EnumSet.range(Figure.SLOW_MEDIAN, Figure.MISSING)) + "\n"
+                + table(nodes, results, EnumSet.range(Figure.START, Figure.FALSE_ALARMS))
                 + "\nSee the [method, the settings and what each system promises](#method-of-the-clusters).\n";
     }
 
-    private static Table table(Map<Library, Map<Figure, Double>> results, Set<Figure> columns) {
+    private static Table table(int nodes, Map<Library, Map<Figure, Double>> results, Set<Figure> columns) {
         Table table =
-                new Table(Stream.concat(Stream.of("System"), columns.stream().map(figure -> figure.label))
+                new Table(Stream.concat(Stream.of("System"), columns.stream().map(figure -> figure.label(nodes)))
                         .toList());
         results.forEach((library, figures) -> {
             List<String> row = new ArrayList<>(List.of("`" + library + "`"));

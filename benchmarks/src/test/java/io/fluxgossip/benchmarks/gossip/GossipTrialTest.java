@@ -35,13 +35,16 @@ class GossipTrialTest {
 
     @Test
     void tableSaysWhyATimeIsMissing() {
-        String tables = GossipTables.of(Map.of(
-                Library.FLUX,
-                Map.of(Figure.SLOW_MEDIAN, 2.5, Figure.BUSY_MEDIAN, Figure.SATURATED),
-                Library.named("serf"),
-                Map.of(Figure.START, Double.POSITIVE_INFINITY)));
+        String tables = GossipTables.of(
+                64,
+                Map.of(
+                        Library.FLUX,
+                        Map.of(Figure.SLOW_MEDIAN, 2.5, Figure.BUSY_MEDIAN, Figure.SATURATED),
+                        Library.named("serf"),
+                        Map.of(Figure.START, Double.POSITIVE_INFINITY)));
 
         assertThat(tables)
+                .contains("| 5/s: median, ms |")
                 .contains("| `flux` | 2.50 | cores saturated |", "| `serf` | not formed in 60 s | not measured |");
     }
 
