@@ -46,6 +46,27 @@ class ReadmeTest {
                 .contains(blocks("xml").get(0), blocks("kotlin").get(0));
     }
 
+    @Test
+    void figuresOfSpeedAreThoseOfTheBenchmarks() throws IOException {
+        String measured = Files.readString(Path.of("../docs/reference/benchmarks.md"))
+                .split("## A cluster of (16|64) writers", -1)[1];
+        List<String> systems = List.of("flux", "serf", "scalecube", "pekko", "jgroups");
+        List<String[]> rows = readme.substring(readme.indexOf("## Speed"), readme.indexOf("## Modules"))
+                .lines()
+                .filter(line -> line.startsWith("| "))
+                .skip(1)
+                .map(line -> line.replace("**", "").split("\\|", -1))
+                .toList();
+
+        assertThat(rows).isNotEmpty().allSatisfy(cells -> {
+            for (int column = 0; column < systems.size(); column++) {
+                String system = "| `" + systems.get(column) + "` |";
+                String figure = "|" + cells[column + 2] + "|";
+                assertThat(measured.lines()).anyMatch(line -> line.startsWith(system) && line.contains(figure));
+            }
+        });
+    }
+
     @RepeatedTest(20)
     @Tag("long")
     void examplePrintsThemInEachRun() throws IOException {
