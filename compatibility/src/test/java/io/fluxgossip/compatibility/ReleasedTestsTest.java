@@ -83,6 +83,7 @@ class ReleasedTestsTest {
                 otherClasspath());
         Program.Result result = Program.java(
                 "",
+                "-ea", // As in the build of the baseline: a simulated cluster reports failures only with it.
                 "-Xmx1500m",
                 "-XX:+UseParallelGC",
                 "-Dgossip.thorough=" + IS_THOROUGH,
