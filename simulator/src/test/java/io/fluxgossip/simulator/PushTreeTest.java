@@ -88,7 +88,7 @@ class PushTreeTest {
         }
         System.err.println("random senders: last hop " + lastHop + " redundancy " + sum / 20);
         assertThat(sum / 20).isLessThan(1);
-        assertThat(lastHop).isLessThanOrEqualTo(18);
+        assertThat(lastHop).isLessThanOrEqualTo(14);
     }
 
     /** With high latency and changing writers, rounds every second see updates that are still in flight. */

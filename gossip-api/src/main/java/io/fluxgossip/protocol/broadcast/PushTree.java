@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * few writers: see {@link io.fluxgossip.protocol.topic.Readers}.
  *
  * <p>All origins of a topic share the tree, but only one at a time may prune it ({@link #tryToShapeTree}), and
- * shortcuts serve only its <i>root</i> ({@link #updateRoot}).
+ * while several write, shortcuts serve only its <i>root</i> ({@link #updateRoot}).
  */
 final class PushTree extends Strategy {
 
@@ -85,7 +85,7 @@ final class PushTree extends Strategy {
 
     private long lastShapedMillis;
 
-    /** The origin whose routes are shortened; null before the first update. */
+    /** The origin whose routes are shortened while several write; null before the first update. */
     private @Nullable NodeId root;
 
     private long rootSinceMillis;
@@ -137,7 +137,10 @@ final class PushTree extends Strategy {
             }
             Route route = new Route(from, source.hops(), context.nowMillis());
             routes.put(origin, route);
-            switchToNearestAnnouncer(origin, route);
+            // A shortcut would lead through the peer that had announced the update with the fewest hops.
+            pulls.announcersOfArrived(topic, origin).entrySet().stream()
+                    .min(Map.Entry.comparingByValue())
+                    .ifPresent(nearest -> switchParentIfShorter(nearest.getKey(), nearest.getValue(), origin, route));
         } else if (from != null) {
             routes.remove(origin);
         }
@@ -246,26 +249,11 @@ final class PushTree extends Strategy {
         return maxHops == Integer.MAX_VALUE ? maxHops : maxHops + 1;
     }
 
-    /**
-     * Considers a shortcut after an update has arrived: through the peer that had announced it with the fewest hops.
-     */
-    private void switchToNearestAnnouncer(NodeId origin, Route route) {
-        if (!origin.equals(root)) {
-            return;
-        }
-        pulls.announcersOfArrived(topic, origin).entrySet().stream()
-                .min(Map.Entry.comparingByValue())
-                .ifPresent(nearest -> switchParentIfShorter(nearest.getKey(), nearest.getValue(), origin, route));
-    }
-
     /** Grafts a lazy announcer and prunes the current parent, if the announcer's route is sufficiently shorter. */
     private void switchParentIfShorter(NodeId announcer, int hops, NodeId origin, Route route) {
         boolean areBothConnected = links.up(announcer) != null && links.up(route.from()) != null;
-        // Other nodes may still follow the previous root, and shortcuts for two roots can disconnect the tree.
-        boolean isRootSettled =
-                context.nowMillis() - rootSinceMillis >= topic.pushDelay().maxMillis();
-        boolean isWorthwhile = isRootSettled && route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
-        if (!isWorthwhile || !areBothConnected || !topic.mayWrite(announcer)) {
+        boolean isWorthwhile = route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
+        if (!isWorthwhile || !areBothConnected || !topic.mayWrite(announcer) || !mayTakeShortcut(origin)) {
             return;
         }
         // The graft names all writers: the new parent may have passed on an update that the old one has yet to receive.
@@ -273,6 +261,17 @@ final class PushTree extends Strategy {
             prune(route.from());
             routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
         }
+    }
+
+    /** Shortcuts serve the root, and an origin that writes alone: the root of a quiet topic may never write again. */
+    private boolean mayTakeShortcut(NodeId origin) {
+        long settledMillis = context.nowMillis() - topic.pushDelay().maxMillis();
+        // Other nodes may still follow the previous root, and shortcuts for two roots can disconnect the tree.
+        boolean isSettledRoot = origin.equals(root) && rootSinceMillis <= settledMillis;
+        boolean writesAlone = routes.entrySet().stream()
+                .allMatch(
+                        last -> last.getKey().equals(origin) || last.getValue().arrivalMillis() < settledMillis);
+        return isSettledRoot || (writesAlone && tryToShapeTree(origin));
     }
 
     /**
@@ -358,10 +357,7 @@ final class PushTree extends Strategy {
                 if (topic.switches().requestsMissing()) {
                     pulls.awaitPush(from.peer(), topic, origin, watermark, hops);
                 }
-            } else if (route != null
-                    && hops > 0
-                    && origin.equals(root)
-                    && watermark == topic.replica().watermark(origin)) {
+            } else if (route != null && hops > 0 && watermark == topic.replica().watermark(origin)) {
                 switchParentIfShorter(from.peer(), hops, origin, route);
             }
         });
