@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,11 +98,60 @@ class WritersInATreeTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void writersThatTakeTurnsEveryTwoSecondsLeaveTheTreeAsItIs() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(64, TestSeeds.one())) {
+            // Each turn goes to the next higher origin, so the root writes once in a round.
+            List<Topic<String, String>> writers = cluster.topics(spec("all")).subList(0, 8);
+            cluster.latency(ofMillis(20)).advance(ofSeconds(10));
+            writeInOrder(cluster, writers, 3);
+            Access.parts(cluster, ClusterHooks.class).onMessage((from, to, message) -> record(message));
+
+            writeInOrder(cluster, writers, 2);
+
+            assertThat(grafts).isZero();
+        }
+    }
+
+    private static void writeInOrder(SimulatedCluster cluster, List<Topic<String, String>> writers, int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            writers.forEach(writer -> write(cluster, List.of(writer), 1, 2_000));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shortcutInAQuietTopicNamesNoEarlierWriters() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(64, TestSeeds.one())) {
+            List<Topic<String, String>> all = cluster.topics(spec("all"));
+            cluster.latency(ofMillis(20)).advance(ofSeconds(10));
+            write(cluster, all, all.size(), 50);
+            cluster.advance(ofSeconds(5));
+            IntSummaryStatistics namedOrigins = new IntSummaryStatistics();
+            Access.parts(cluster, ClusterHooks.class)
+                    .onMessage((from, to, message) -> graftsOf(message)
+                            .forEach(graft -> namedOrigins.accept(
+                                    graft.digest().watermarks().size())));
+
+            write(cluster, all, 10, 5_000);
+
+            assertThat(namedOrigins.getMax()).isEqualTo(1);
+        }
+    }
+
+    private static Stream<DigestRequest.Graft> graftsOf(Message message) {
+        return message instanceof Message.Exchange exchange
+                ? exchange.requests().stream()
+                        .filter(DigestRequest.Graft.class::isInstance)
+                        .map(DigestRequest.Graft.class::cast)
+                : Stream.empty();
+    }
+
     private void record(Message message) {
         if (message instanceof Message.Push push) {
             hops.accept(push.hops());
-        } else if (message instanceof Message.Exchange exchange
-                && exchange.requests().stream().anyMatch(DigestRequest.Graft.class::isInstance)) {
+        } else if (graftsOf(message).findAny().isPresent()) {
             grafts++;
         }
     }

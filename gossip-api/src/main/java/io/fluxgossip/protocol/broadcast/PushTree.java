@@ -251,27 +251,27 @@ final class PushTree extends Strategy {
 
     /** Grafts a lazy announcer and prunes the current parent, if the announcer's route is sufficiently shorter. */
     private void switchParentIfShorter(NodeId announcer, int hops, NodeId origin, Route route) {
+        // Each announcement of an origin renews its role, also one that offers no shortcut.
+        boolean mayShape = tryToShapeTree(origin);
         boolean areBothConnected = links.up(announcer) != null && links.up(route.from()) != null;
         boolean isWorthwhile = route.hops() - hops >= MIN_HOPS_SAVED && lazyPeers.contains(announcer);
-        if (!isWorthwhile || !areBothConnected || !topic.mayWrite(announcer) || !mayTakeShortcut(origin)) {
+        if (!isWorthwhile || !areBothConnected || !topic.mayWrite(announcer)) {
             return;
         }
-        // The graft names all writers: the new parent may have passed on an update that the old one has yet to receive.
-        if (graft(announcer, topic.replica().knownDigest().where((writer, known) -> routes.containsKey(writer)))) {
-            prune(route.from());
-            routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
-        }
-    }
-
-    /** Shortcuts serve the root, and an origin that writes alone: the root of a quiet topic may never write again. */
-    private boolean mayTakeShortcut(NodeId origin) {
         long settledMillis = context.nowMillis() - topic.pushDelay().maxMillis();
         // Other nodes may still follow the previous root, and shortcuts for two roots can disconnect the tree.
         boolean isSettledRoot = origin.equals(root) && rootSinceMillis <= settledMillis;
-        boolean writesAlone = routes.entrySet().stream()
-                .allMatch(
-                        last -> last.getKey().equals(origin) || last.getValue().arrivalMillis() < settledMillis);
-        return isSettledRoot || (writesAlone && tryToShapeTree(origin));
+        // Shortcuts also serve an origin that writes alone: the root of a quiet topic may never write again.
+        boolean isAlone = routes.entrySet().stream()
+                .filter(last -> !last.getKey().equals(origin))
+                .allMatch(last -> last.getValue().arrivalMillis() < settledMillis);
+        boolean isServed = isSettledRoot || (isAlone && mayShape);
+        // While several write, the new parent may have passed on an update that the old one has yet to receive.
+        Set<NodeId> writers = isAlone ? Set.of(origin) : routes.keySet();
+        if (isServed && graft(announcer, topic.replica().knownDigest().where((id, known) -> writers.contains(id)))) {
+            prune(route.from());
+            routes.put(origin, new Route(announcer, hops, route.arrivalMillis()));
+        }
     }
 
     /**
