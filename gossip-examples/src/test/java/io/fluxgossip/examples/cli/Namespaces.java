@@ -23,6 +23,7 @@ final class Namespaces implements PodNetwork {
 
     private final String bridge = "gossip" + number;
     private final List<String> namespaces = new ArrayList<>();
+    private final List<String> ports = new ArrayList<>();
     private final NameServer names;
 
     Namespaces(String name) throws IOException {
@@ -74,6 +75,7 @@ final class Namespaces implements PodNetwork {
         ip("netns add " + namespace);
         namespaces.add(namespace);
         ip("link add " + port + " type veth peer name eth0 netns " + namespace);
+        ports.add(port);
         ip("link set " + port + " master " + bridge + " up");
         ip("-n " + namespace + " addr add " + address(pod) + "/24 dev eth0");
         ip("-n " + namespace + " link set eth0 up");
@@ -95,6 +97,11 @@ final class Namespaces implements PodNetwork {
     @Override
     public void close() throws IOException {
         names.close();
+        // A namespace and its port would last until its sockets have timed out. A browser in a later test would then
+        // abort its requests, since the network has changed.
+        for (String port : ports) {
+            ip("link del " + port);
+        }
         for (String namespace : namespaces) {
             ip("netns del " + namespace);
             Files.deleteIfExists(RESOLVERS.resolve(namespace).resolve("resolv.conf"));
