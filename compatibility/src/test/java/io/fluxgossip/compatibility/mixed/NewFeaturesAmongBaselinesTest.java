@@ -29,7 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +45,8 @@ class NewFeaturesAmongBaselinesTest {
 
     private static final int SEEDS = Integer.getInteger("gossip.seeds", 10);
 
-    private final List<VersionLoader> versions =
-            Baseline.inMixedClusters().stream().map(VersionLoader::of).toList();
+    /** The tests share the loaders: the code cache has no room for a compiled copy of each version for each test. */
+    private static List<VersionLoader> versions;
 
     /** One run, on a virtual network. */
     private final class Cluster implements AutoCloseable {
@@ -89,8 +90,13 @@ class NewFeaturesAmongBaselinesTest {
         }
     }
 
-    @AfterEach
-    void closeVersions() throws IOException {
+    @BeforeAll
+    static void loadVersions() {
+        versions = Baseline.inMixedClusters().stream().map(VersionLoader::of).toList();
+    }
+
+    @AfterAll
+    static void closeVersions() throws IOException {
         for (VersionLoader version : versions) {
             version.close();
         }
