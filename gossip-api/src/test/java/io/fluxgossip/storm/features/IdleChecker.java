@@ -53,8 +53,10 @@ final class IdleChecker {
                         .allMatch(world.plan::has)) {
             world.advance(Math.max(0, world.crashedAt + world.plan.forgetAfter() - world.now()));
         }
-        // A clean-up write may still be spreading.
-        for (long retries = world.plan.stretched(3); retries > 0 && !excess.isEmpty(); retries--) {
+        // A clean-up write may still be spreading. A full member also requests refused entries again at "the 1st, 2nd,
+        // 4th, 8th... check". With few links they are pushed later, whenever it meets a member that holds them.
+        int windows = world.plan.has(Feature.FEW_LINKS) && !hasEveryMemberRoom() ? 10 : 3;
+        for (long retries = world.plan.stretched(windows); retries > 0 && !excess.isEmpty(); retries--) {
             excess = excessTraffic();
         }
         excess.forEach((kind, message) -> world.check(false, kind, () -> message));
@@ -107,6 +109,12 @@ final class IdleChecker {
         return found;
     }
 
+    private boolean hasEveryMemberRoom() {
+        return topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
+                && world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
+                && world.members().stream().noneMatch(Instance::isHeapFull);
+    }
+
     /** Measures one window, and returns the traffic that an idle cluster should not have, by kind of violation. */
     private Map<String, String> excessTraffic() {
         Map<String, Long> before = totals();
@@ -115,10 +123,7 @@ final class IdleChecker {
         growth.replaceAll((meter, total) -> total - before.getOrDefault(meter, 0L));
         ToLongFunction<String> grown = meter -> growth.getOrDefault(meter, 0L);
         Map<String, Boolean> holds = new TreeMap<>();
-        boolean hasEveryMemberRoom =
-                topics.stream().allMatch(topic -> topic.holders().stream().allMatch(topic::hasRoom))
-                        && world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
-                        && world.members().stream().noneMatch(Instance::isHeapFull);
+        boolean hasEveryMemberRoom = hasEveryMemberRoom();
         // If a reader holds a write that no writer has, "exchanges with them keep finding that difference".
         boolean doesReaderHoldMore = world.checkers.stream()
                 .anyMatch(checker -> checker instanceof FeedChecker feed && feed.doesReaderHoldMore());
