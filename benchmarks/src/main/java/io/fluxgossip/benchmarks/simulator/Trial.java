@@ -64,6 +64,8 @@ final class Trial implements Observer {
         start();
         simulation.observe(this);
         simulation.advance(scenario.course().settling());
+        // After the switch to sync mode, each node announces its write to all the peers to which it pushes.
+        check(simulation.runUntil(this::isSilent, TIMEOUT), "the cluster is not idle");
         Traffic.Count idle = idle();
         beginToCount();
         update(scenario.warmUp());
