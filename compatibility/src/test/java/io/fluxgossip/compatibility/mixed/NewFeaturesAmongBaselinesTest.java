@@ -49,7 +49,7 @@ class NewFeaturesAmongBaselinesTest {
     private static List<VersionLoader> versions;
 
     /** One run, on a virtual network. */
-    private final class Cluster implements AutoCloseable {
+    private static final class Cluster implements AutoCloseable {
         private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
         private final SplittableRandom random;
         private final VirtualWire wire;
