@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -24,6 +25,8 @@ final class IdleChecker {
 
     /** The built-in topic, and those of the shards and the singleton. */
     private static final int HIDDEN_TOPICS = 3;
+
+    private static final String PUSHED = "idle: entries are pushed";
 
     private final World world;
     private final List<TopicChecker<?>> topics;
@@ -53,10 +56,14 @@ final class IdleChecker {
                         .allMatch(world.plan::has)) {
             world.advance(Math.max(0, world.crashedAt + world.plan.forgetAfter() - world.now()));
         }
-        // A clean-up write may still be spreading. A full member also requests refused entries again at "the 1st, 2nd,
-        // 4th, 8th... check". With few links they are pushed later, whenever it meets a member that holds them.
-        int windows = world.plan.has(Feature.FEW_LINKS) && !hasEveryMemberRoom() ? 10 : 3;
-        for (long retries = world.plan.stretched(windows); retries > 0 && !excess.isEmpty(); retries--) {
+        // A clean-up write may still be spreading.
+        for (long retries = world.plan.stretched(3); retries > 0 && !excess.isEmpty(); retries--) {
+            excess = excessTraffic();
+        }
+        // A full member requests refused entries again at "the 1st, 2nd, 4th, 8th... check". With few links they are
+        // pushed later, whenever it meets a member that holds them. No other kind of traffic gets this time.
+        long windows = world.plan.has(Feature.FEW_LINKS) && !hasEveryMemberRoom() ? world.plan.stretched(7) : 0;
+        for (; windows > 0 && excess.keySet().equals(Set.of(PUSHED)); windows--) {
             excess = excessTraffic();
         }
         excess.forEach((kind, message) -> world.check(false, kind, () -> message));
@@ -131,10 +138,8 @@ final class IdleChecker {
         boolean mayOfferLate = !hasEveryMemberRoom
                 && (world.plan.has(Feature.TOPOLOGIES)
                         || (world.plan.has(Feature.LARGE_CLUSTER) && grown.applyAsLong("dials") > 0));
-        holds.put(
-                "idle: entries are written",
-                grown.applyAsLong("entries.applied") == 0
-                        && (grown.applyAsLong("entries.pushed") == 0 || mayOfferLate || doesReaderHoldMore));
+        holds.put("idle: entries are written", grown.applyAsLong("entries.applied") == 0);
+        holds.put(PUSHED, grown.applyAsLong("entries.pushed") == 0 || mayOfferLate || doesReaderHoldMore);
         holds.put("idle: journal grows", grown.applyAsLong("journal.bytes") <= 0);
         // "Only if the summary differs, each topic is compared on its own", and it does while states differ.
         if (hasEveryMemberRoom && !doesReaderHoldMore) {
