@@ -59,7 +59,18 @@ class FeatureStormTest {
                 Feature.PARTITIONS,
                 Feature.LEAVES,
                 Feature.SHORT_RETENTION);
-        LongStream.rangeClosed(1, 48).parallel().forEach(seed -> {
+        runWithOnly(on, 48);
+    }
+
+    /** The idle check waits longer for such members, and must still notice entries that are sent again for ever. */
+    @Test
+    @Tag("long")
+    void fullMembersWithFewLinksBecomeIdle() {
+        runWithOnly(EnumSet.of(Feature.COUNTERS, Feature.LIMITS, Feature.FEW_LINKS, Feature.PARTITIONS), 24);
+    }
+
+    private static void runWithOnly(Set<Feature> on, int seeds) {
+        LongStream.rangeClosed(1, seeds).parallel().forEach(seed -> {
             Plan plan = Plan.of(seed, on, EnumSet.complementOf(EnumSet.copyOf(on)));
             assertThat(FeatureStorm.run(plan, FeatureStorm.Phase.IDLE, line -> {}))
                     .as("seed %d", seed)
