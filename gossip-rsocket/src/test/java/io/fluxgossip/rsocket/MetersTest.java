@@ -56,6 +56,8 @@ class MetersTest {
 
             Await.until("pushed", () -> value(GossipMeter.PUSHES_SENT) >= 1);
             Await.until("applied", () -> value(GossipMeter.ENTRIES_APPLIED) == 1);
+            // The loop records the timer after it has counted the entry.
+            Await.until("timed", () -> value(GossipMeter.PROPAGATION) >= 1);
             assertThat(registry.get(GossipMeter.PROPAGATION.meterName()).timer().count())
                     .as("what b wrote took some time to a; what a wrote itself is not counted")
                     .isEqualTo(1);
