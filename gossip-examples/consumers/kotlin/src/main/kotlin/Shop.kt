@@ -25,7 +25,7 @@ data class Session(val user: UserId, val retries: UInt = 0u)
 
 data class Team(val members: List<UserId>, val quota: UInt)
 
-/** Fails unless values that only Kotlin's module can write survive, and keys have the bytes of earlier versions. */
+/** Fails unless values that only Kotlin's module can write survive, and keys have the bytes of stored ones. */
 fun checkFormats(node: GossipNode) {
     val team = Team(listOf(UserId("ann")), UInt.MAX_VALUE)
     val teams = node.topic(TopicSpec.of("teams", Codec.utf8(), Codec.json(Team::class.java)))

@@ -120,16 +120,8 @@ public sealed interface Mode {
 
         @Override
         public String toString() {
-            StringJoiner details = new StringJoiner(", ", "(", ")").setEmptyValue("");
-            if (!window.isZero()) {
-                details.add(shortTextOf(window));
-            }
-            if (!interval.equals(DEFAULT_INTERVAL)) {
-                details.add("repair every " + shortTextOf(interval));
-            }
-            dissemination.ifPresent(by -> details.add("by " + by));
-            return "sync" + details;
-        }
+            return "sync" + detailsOf(this, window);
+}
     }
 
     /**
@@ -175,7 +167,7 @@ public sealed interface Mode {
 
         @Override
         public String toString() {
-            return "adaptive(" + interval + ", worst " + worstLatency + spreadBy(this) + ")";
+            return "adaptive" + detailsOf(this, worstLatency);
         }
     }
 
@@ -201,7 +193,7 @@ public sealed interface Mode {
 
         @Override
         public String toString() {
-            return "async(" + interval + ")";
+            return "async(" + shortTextOf(interval) + ")";
         }
     }
 
@@ -214,8 +206,17 @@ public sealed interface Mode {
         return millis % 60_000 == 0 ? time.toMinutes() + "m" : time.toSeconds() + "s";
     }
 
-    private static String spreadBy(Mode mode) {
-        return mode.dissemination().map(by -> ", by " + by).orElse("");
+    /** Returns the settings of a pushing mode in parentheses; nothing if all of them are the defaults. */
+    private static String detailsOf(Mode mode, Duration window) {
+        StringJoiner details = new StringJoiner(", ", "(", ")").setEmptyValue("");
+        if (!window.isZero()) {
+            details.add(shortTextOf(window));
+        }
+        if (!mode.interval().equals(DEFAULT_INTERVAL)) {
+            details.add("repair every " + shortTextOf(mode.interval()));
+        }
+        mode.dissemination().ifPresent(by -> details.add("by " + by));
+        return details.toString();
     }
 
     private static void checkInterval(Duration interval) {

@@ -69,7 +69,7 @@ final class Modes {
 
     /** Returns a topic to the mode of its spec. With the scope of the cluster, each node uses its own spec. */
     void reset(OpenTopic topic, Scope scope) {
-        switchTo(topic, topic.config().mode(), scope, ModeText::writeReset);
+        switchTo(topic, topic.config().mode(), scope, mode -> ModeText.RESET);
     }
 
     void switchTo(OpenTopic topic, Mode mode, Scope scope) {

@@ -8,8 +8,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Stores the durable topics of nodes. Implement it to use another storage than files. An implementation keeps records
- * in their order; it decides nothing about the protocol, and blocks on threads of its own only.
+ * Stores the durable topics of nodes. Applications pass {@code MvStorage}, or {@code MemoryStorage} in tests, and do not
+ * implement it. An implementation keeps records in their order; it decides nothing about the protocol, and blocks on
+ * threads of its own only.
  */
 public interface Storage {
 
@@ -28,11 +29,9 @@ public interface Storage {
 
         /**
          * The records of one topic, in the same order. Asked for when a topic is opened long after the node has
-         * started, or did not fit into the heap then, also between other calls. By default all records are read again.
+         * started, or did not fit into the heap then, also between other calls.
          */
-        default Flux<Entry> records(String topic) {
-            return records().filter(entry -> entry.record().topic().equals(topic));
-        }
+        Flux<Entry> records(String topic);
 
         /**
          * Appends a record, as a whole or not at all. The last one of a batch ({@link Message.State#last}) outlives the

@@ -50,6 +50,11 @@ final class FaultyTransport implements Transport {
         }
 
         @Override
+        public Address boundAddress() {
+            return real.boundAddress();
+        }
+
+        @Override
         public Mono<Connection> connect(Address to) {
             return real.connect(to)
                     .onErrorMap(
@@ -92,9 +97,9 @@ final class FaultyTransport implements Transport {
         }
 
         @Override
-        public Optional<String> refusalOf(NodeId peer) {
-            Way way = wayTo(id(), peer);
-            return network.isCut(way) || network.isCut(way.back())
+        public Optional<String> refusalOf(Hello peer) {
+            Way way = wayTo(id(), peer.node());
+ return network.isCut(way) || network.isCut(way.back())
                     ? Optional.of("the network between " + way.from() + " and " + way.to() + CUT)
                     : node.refusalOf(peer);
         }

@@ -104,6 +104,11 @@ public final class MemoryStorage implements Storage {
         }
 
         @Override
+        public Flux<Entry> records(String topic) {
+            return records().filter(entry -> entry.record().topic().equals(topic));
+        }
+
+        @Override
         public Flux<Entry> records() {
             return Flux.defer(() -> {
                 synchronized (MemoryStorage.this) {

@@ -25,7 +25,7 @@ public record Visitor(Hello hello) implements Transport.Host, Transport.Traffic,
     }
 
     @Override
-    public Optional<String> refusalOf(NodeId peer) {
+    public Optional<String> refusalOf(Hello peer) {
         return Optional.empty();
     }
 

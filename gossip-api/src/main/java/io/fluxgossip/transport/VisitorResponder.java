@@ -27,7 +27,10 @@ final class VisitorResponder implements Transport.Inbound {
     }
 
     @Override
-    public void ready() {
+    public void receiving() {}
+
+@Override
+public void ready() {
         // Nothing waits for a visitor.
     }
 }

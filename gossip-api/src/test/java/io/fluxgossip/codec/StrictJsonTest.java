@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Equal objects have equal bytes, and bytes that were deterministic in the baselines stay as they are. */
+/** Equal objects have equal bytes, and the bytes of stored keys stay as they are. */
 class StrictJsonTest {
 
     /** A polymorphic type that is written with its type name. */

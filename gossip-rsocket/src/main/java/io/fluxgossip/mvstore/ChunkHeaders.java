@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * The places at which MVStore has begun a <i>chunk</i> in a file. Each commit writes one chunk with the next version. A
- * chunk can be <i>hidden</i> by overwriting its first byte, so that MVStore opens an earlier version.
+ * chunk can be <i>hidden</i> by overwriting its first byte, so that MVStore opens an earlier version of the file.
  */
 final class ChunkHeaders {
 

@@ -11,7 +11,7 @@ import io.fluxgossip.Watch;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
-import io.fluxgossip.node.ReportedMode;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -187,7 +187,7 @@ final class GossipEndpoint {
                 .next()
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty())
-                .map(agreement -> new TopicState(ReportedMode.of(topic.mode()), topic.size(), agreement.orElse(null)));
+                .map(agreement -> new TopicState(topic.mode().toString(), topic.size(), agreement.orElse(null)));
     }
 
     /**

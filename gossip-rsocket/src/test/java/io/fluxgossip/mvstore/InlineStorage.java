@@ -17,6 +17,11 @@ record InlineStorage(Path directory) implements Storage {
 
     private record InlineJournal(JournalFile file) implements Journal {
         @Override
+        public Flux<Storage.Entry> records(String topic) {
+            return records().filter(entry -> entry.record().topic().equals(topic));
+        }
+
+        @Override
         public Flux<Storage.Entry> records() {
             return Flux.fromIterable(file.records());
         }

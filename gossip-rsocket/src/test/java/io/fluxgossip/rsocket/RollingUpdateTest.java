@@ -126,7 +126,7 @@ class RollingUpdateTest {
         }
 
         @Override
-        public Optional<String> refusalOf(NodeId peer) {
+        public Optional<String> refusalOf(Hello peer) {
             return host.refusalOf(peer);
         }
 

@@ -46,7 +46,7 @@ class GossipEndpointTest {
             String shown = shown(context.getSourceApplicationContext(), "");
             assertThat(shown)
                     .startsWith("{\"node\":\"shop-1\"")
-                    .contains("\"members\":[{\"name\":\"shop-2\"", "\"flags\":{\"mode\":\"sync(PT1S)\",\"keys\":0")
+                    .contains("\"members\":[{\"name\":\"shop-2\"", "\"flags\":{\"mode\":\"sync\",\"keys\":0")
                     .contains("\"agreement\":{\"members\":2,\"holding\":2,\"behind\":\"PT0S\",\"complete\":true}");
             peer.dispose();
         });
@@ -134,7 +134,7 @@ class GossipEndpointTest {
                     .getObject()
                     .add("home", 3)
                     .block(Applications.LIMIT);
-            assertThat(shown(application, "")).contains("\"flags\":{", "\"hits\":{\"mode\":\"sync(PT1S)\",\"keys\":1");
+            assertThat(shown(application, "")).contains("\"flags\":{", "\"hits\":{\"mode\":\"sync\",\"keys\":1");
             assertThat(shown(application, "/hits/home"))
                     .contains("\"present\":true", "\"writtenBy\":\"shop-1\"")
                     .doesNotContain("\"value\":\"3\"");

@@ -20,6 +20,11 @@ public final class AwaitedStorage {
 
     private record AwaitedJournal(Storage.Journal real) implements Storage.Journal {
         @Override
+        public Flux<Storage.Entry> records(String topic) {
+            return real.records(topic);
+        }
+
+        @Override
         public Flux<Storage.Entry> records() {
             return awaited(real.records().collectList()).flatMapIterable(all -> all);
         }

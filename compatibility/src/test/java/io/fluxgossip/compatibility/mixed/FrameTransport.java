@@ -68,7 +68,7 @@ final class FrameTransport implements Transport, Transport.Listener {
 
     /** Returns the reason why this node refuses the peer, or empty if it accepts the peer. */
     Optional<String> refusalOf(Hello other) {
-        return hello().refusalOf(other).or(() -> host().refusalOf(other.node()));
+        return hello().refusalOf(other).or(() -> host().refusalOf(other));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.fluxgossip.node.event;
 import io.fluxgossip.Event;
 import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.access.ModeLabel;
+
 import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Lease;
@@ -173,7 +173,7 @@ public final class EventLog {
                 : mode.interval().multipliedBy(ASYNC_INTERVALS_TO_REACH_ALL);
         return needed.compareTo(keep) <= 0
                 ? Optional.empty()
-                : Optional.of("mode " + ModeLabel.of(mode.toString()) + " needs up to " + needed
+                : Optional.of("mode " + mode + " needs up to " + needed
                         + " to reach all members, and topic '" + topic + "' keeps events for " + keep
                         + " (EventSpec.keep)");
     }

@@ -20,7 +20,7 @@ public final class StateSketchReader implements PieceReader {
 
     /**
      * Smallest size of a piece once this many symbols have been sent. Earlier pieces are smaller, because a few
-     * differences need only a few symbols, and a peer of an earlier version takes long for each of the first ones.
+     * differences need only a few symbols.
      */
     private static final int MIN_PIECE_SYMBOLS = 16;
 

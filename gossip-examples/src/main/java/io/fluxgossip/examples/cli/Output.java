@@ -1,6 +1,6 @@
 package io.fluxgossip.examples.cli;
 
-import io.fluxgossip.access.ModeLabel;
+
 import io.fluxgossip.model.Bytes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -39,10 +39,7 @@ final class Output {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    /** Returns the text of a mode as it is for JSON, and in its short form for people. */
-    String mode(String text) {
-        return isJson ? text : ModeLabel.of(text);
-    }
+
 
     /** Adds bytes, a counter, or the bytes of a set or of siblings. Bytes that are not UTF-8 become Base64. */
     static ObjectNode with(ObjectNode row, String name, Object value) {

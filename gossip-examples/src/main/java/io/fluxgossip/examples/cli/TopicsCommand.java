@@ -42,7 +42,7 @@ final class TopicsCommand extends ObserverCommand {
         ObjectNode row = Output.row()
                 .put("name", largest.name())
                 .put("kind", ObservedCluster.nameOf(largest.kind()))
-                .put("mode", out.mode(largest.mode()))
+                .put("mode", largest.mode())
                 .put("members", reports.size())
                 .put("keys", largest.keys())
                 .put("bytes", largest.bytes());

@@ -167,7 +167,7 @@ public sealed interface Frame {
         }
 
         /**
-         * Returns the exception for a handshake that the peer has refused with this frame. Older nodes send no kind, so
+         * Returns the exception for a handshake that the peer has refused with this frame. A refusal may name no kind, so
          * {@link Reason#OTHER} becomes {@link Reason#NOT_ADMITTED}.
          */
         public ConnectionRefusedException byPeer() {

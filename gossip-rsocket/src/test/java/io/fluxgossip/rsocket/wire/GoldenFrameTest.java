@@ -81,11 +81,12 @@ class GoldenFrameTest {
     private static final String BOB_HEX = "0a03626f62 2001";
     private static final String ENTRIES_OF_ANN = "2a08 0a016b 120176 1801" + "2a06 0a0164 18ff01";
     private static final String ENTRIES_OF_BOB = "2a04 1200 1801";
-    private static final String MEMBER_UPDATES_HEX = "1273 090807060504030201 10ac02"
-            + "1a2d 0a03616e6e 10ac02 3a0d31302e302e302e373a37343030 4209 0a047261636b 120137 4209 0a047a6f6e65 120162"
-            + "1a16 0a03626f62 1802 2001 2a03616e6e 30ac02 4203 120178"
-            + "1a15 0a03616e6e 10ac02 2002 2a03626f62 4204 0a027570"
-            + "1a07 0a03626f62 2003";
+    private static final String MEMBER_UPDATES_HEX = "127f 090807060504030201 10ac02"
+            + "1a30 0a03616e6e 10ac02 3a0d31302e302e302e373a37343030 4209 0a047261636b 120137 4209 0a047a6f6e65 120162"
+            + "50ff01"
+            + "1a19 0a03626f62 1802 2001 2a03616e6e 30ac02 4203 120178 50ff01"
+            + "1a18 0a03616e6e 10ac02 2002 2a03626f62 4204 0a027570 50ff01"
+            + "1a0a 0a03626f62 2003 50ff01";
 
     @Test
     void push() {
@@ -267,14 +268,14 @@ class GoldenFrameTest {
     void exchangeWithMemberUpdates() {
         golden(
                 new Tell(new Exchange(List.of(new DigestRequest.Fragment("t", DIGEST)), Summary.NONE, MEMBER_UPDATES)),
-                "128f01" + "0a18 0a0174 2213 0a11" + DIGEST_HEX + MEMBER_UPDATES_HEX);
+                "129b01" + "0a18 0a0174 2213 0a11" + DIGEST_HEX + MEMBER_UPDATES_HEX);
     }
 
     @Test
     void answerWithMemberUpdates() {
         golden(
                 new Tell(new Answer(List.of(new DigestResponse.Diverged("t", 0)), false, MEMBER_UPDATES)),
-                "1a7c" + "0a05 0a0174 1a00" + MEMBER_UPDATES_HEX);
+                "1a8801" + "0a05 0a0174 1a00" + MEMBER_UPDATES_HEX);
     }
 
     @Test
@@ -330,36 +331,36 @@ class GoldenFrameTest {
     void helloAfterChallenge() {
         Hello hello = new Hello("shop", 1, MemberState.of(BOB, "", Map.of()));
         Bytes opening = Bytes.wrap(HexFormat.of().parseHex(HASH_HEX));
-        golden(new Greeting(hello, opening), "3231 0a0473686f70 1001 1a05 0a03626f62 2220" + HASH_HEX);
-        golden(new Welcome(hello, opening), "3a31 0a0473686f70 1001 1a05 0a03626f62 2220" + HASH_HEX);
+        golden(new Greeting(hello, opening), "3234 0a0473686f70 1001 1a08 0a03626f62 50ff01 2220" + HASH_HEX);
+        golden(new Welcome(hello, opening), "3a34 0a0473686f70 1001 1a08 0a03626f62 50ff01 2220" + HASH_HEX);
     }
 
     @Test
     void hello() {
         golden(
                 new Greeting(new Hello("shop", 1, MemberState.of(ANN, "10.0.0.7:7400", Map.of()))),
-                "3221 0a0473686f70 1001 1a17 0a03616e6e 10ac02 3a0d31302e302e302e373a37343030");
+                "3224 0a0473686f70 1001 1a1a 0a03616e6e 10ac02 3a0d31302e302e302e373a37343030 50ff01");
     }
 
     @Test
     void helloWithMaxMessageBytes() {
         golden(
                 new Greeting(new Hello("shop", 1, MemberState.of(ANN, "", Map.of()), 300)),
-                "3215 0a0473686f70 1001 1a08 0a03616e6e 10ac02 28ac02");
+                "3218 0a0473686f70 1001 1a0b 0a03616e6e 10ac02 50ff01 28ac02");
     }
 
     @Test
     void helloOfANodeThatHasNotFoundACluster() {
         golden(
                 new Greeting(new Hello("shop", 1, MemberState.joining(ANN, "", Map.of()))),
-                "3214 0a0473686f70 1001 1a0a 0a03616e6e 10ac02 4801");
+                "3217 0a0473686f70 1001 1a0d 0a03616e6e 10ac02 4801 50ff01");
     }
 
     @Test
     void welcome() {
         golden(
                 new Welcome(new Hello("shop", 1, MemberState.of(ANN, "", Map.of()))),
-                "3a12 0a0473686f70 1001 1a08 0a03616e6e 10ac02");
+                "3a15 0a0473686f70 1001 1a0b 0a03616e6e 10ac02 50ff01");
     }
 
     @Test
