@@ -15,8 +15,10 @@ module io.fluxgossip.api {
     exports io.fluxgossip.storage;
     exports io.fluxgossip.testing;
     exports io.fluxgossip.transport;
-    // for transports, which carry messages
-    exports io.fluxgossip.protocol.message;
+    // for the transport, which carries messages
+    exports io.fluxgossip.model.internal to io.fluxgossip.rsocket;
+    exports io.fluxgossip.protocol.message to io.fluxgossip.rsocket;
+    exports io.fluxgossip.transport.internal to io.fluxgossip.rsocket;
     // for JournalDump, which reads a journal without a node
     exports io.fluxgossip.protocol.store to io.fluxgossip.rsocket;
     // for RealTimer, which ends the pauses between pushes

@@ -1,7 +1,7 @@
 package io.fluxgossip.codec;
 
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.model.internal.Hashing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.model.internal.Hashing;
+
 /**
  * A hash of 16 bytes of a node's copy of a topic. Nodes with equal fingerprints hold the same.
  *

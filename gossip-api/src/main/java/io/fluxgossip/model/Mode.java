@@ -121,7 +121,7 @@ public sealed interface Mode {
         @Override
         public String toString() {
             return "sync" + detailsOf(this, window);
-}
+        }
     }
 
     /**

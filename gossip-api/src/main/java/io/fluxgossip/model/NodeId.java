@@ -1,5 +1,6 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.model.internal.Names;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.fluxgossip.model;
 
+import io.fluxgossip.model.internal.Hashing;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

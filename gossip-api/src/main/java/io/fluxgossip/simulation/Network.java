@@ -1,6 +1,6 @@
 package io.fluxgossip.simulation;
 
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

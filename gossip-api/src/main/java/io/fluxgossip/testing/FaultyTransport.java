@@ -99,7 +99,7 @@ final class FaultyTransport implements Transport {
         @Override
         public Optional<String> refusalOf(Hello peer) {
             Way way = wayTo(id(), peer.node());
- return network.isCut(way) || network.isCut(way.back())
+            return network.isCut(way) || network.isCut(way.back())
                     ? Optional.of("the network between " + way.from() + " and " + way.to() + CUT)
                     : node.refusalOf(peer);
         }

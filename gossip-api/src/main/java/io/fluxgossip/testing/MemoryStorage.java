@@ -1,8 +1,8 @@
 package io.fluxgossip.testing;
 
-import io.fluxgossip.model.Durations;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
+import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.storage.Storage;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.fluxgossip.testing;
 
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.simulation.EventQueue;
 import io.fluxgossip.time.SteppedTime;
 import java.time.Duration;

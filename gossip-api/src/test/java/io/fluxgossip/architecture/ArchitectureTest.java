@@ -85,7 +85,10 @@ class ArchitectureTest {
                             "exchange")));
 
     private static String fullName(String shortName) {
-        String inCore = shortName.equals("model") || shortName.startsWith("protocol") ? "" : "protocol.";
+        if (shortName.equals("model")) {
+            return "io.fluxgossip.model..";
+        }
+        String inCore = shortName.startsWith("protocol") ? "" : "protocol.";
         return "io.fluxgossip." + inCore + shortName;
     }
 
@@ -121,7 +124,9 @@ class ArchitectureTest {
     static final ArchRule onlyTheRootPackageAndItsImplementationsFormCycles = slices().matching("io.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAPackage("io.fluxgossip"), resideInAnyPackage(IMPLEMENTATIONS));
+            .ignoreDependency(resideInAPackage("io.fluxgossip"), resideInAnyPackage(IMPLEMENTATIONS))
+            .ignoreDependency(
+                    resideInAPackage("io.fluxgossip.model"), resideInAPackage("io.fluxgossip.model.internal"));
 
     @ArchTest
     static final ArchRule onlyTheProtocolUsesProtocolInternals = noClasses()
@@ -144,7 +149,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideOutsideOfPackages(
-                    "io.fluxgossip.model",
+                    "io.fluxgossip.model..",
                     "io.fluxgossip.protocol..",
                     "io.fluxgossip.simulation",
                     "java..",
@@ -153,13 +158,13 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule transportAndStorageDependOnlyOnModelAndMessages = noClasses()
             .that()
-            .resideInAnyPackage("io.fluxgossip.transport", "io.fluxgossip.storage")
+            .resideInAnyPackage("io.fluxgossip.transport..", "io.fluxgossip.storage")
             .should()
             .dependOnClassesThat()
             .resideOutsideOfPackages(
-                    "io.fluxgossip.model",
+                    "io.fluxgossip.model..",
                     "io.fluxgossip.protocol.message",
-                    "io.fluxgossip.transport",
+                    "io.fluxgossip.transport..",
                     "io.fluxgossip.storage",
                     "java..",
                     "org.jspecify..",
@@ -193,7 +198,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule modelAndProtocolUseNoClockThreadOrRandomness = noClasses()
             .that()
-            .resideInAnyPackage("io.fluxgossip.model", "io.fluxgossip.protocol..")
+            .resideInAnyPackage("io.fluxgossip.model..", "io.fluxgossip.protocol..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

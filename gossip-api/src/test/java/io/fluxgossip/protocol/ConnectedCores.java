@@ -2,13 +2,13 @@ package io.fluxgossip.protocol;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Dissemination;
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Topology;
+import io.fluxgossip.model.internal.LiveView;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.confirmation.Goal;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.WaitStatus;

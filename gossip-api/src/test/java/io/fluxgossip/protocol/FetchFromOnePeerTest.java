@@ -3,8 +3,8 @@ package io.fluxgossip.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.LiveView;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Timer;

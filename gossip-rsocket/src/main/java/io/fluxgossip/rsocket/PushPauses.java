@@ -4,7 +4,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.WireSize;
-import io.fluxgossip.transport.TokenBucket;
+import io.fluxgossip.transport.internal.TokenBucket;
 
 /**
  * Computes the pauses between the pushes of one connection under load, so that each carries more updates and costs

@@ -11,7 +11,6 @@ import io.fluxgossip.Watch;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package io.fluxgossip.mvstore;
 
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.Limits;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.rsocket.wire.MalformedFrameException;

@@ -14,7 +14,7 @@ import io.fluxgossip.rsocket.diagnosis.Finding;
 import io.fluxgossip.rsocket.diagnosis.Finding.Kind;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.transport.Transport;
-import io.fluxgossip.transport.Visitor;
+import io.fluxgossip.transport.internal.Visitor;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

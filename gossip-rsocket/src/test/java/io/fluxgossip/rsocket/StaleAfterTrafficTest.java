@@ -11,6 +11,7 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.SimulatedCluster;

@@ -1,11 +1,11 @@
 package io.fluxgossip.simulator;
 
 import io.fluxgossip.model.Dissemination;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.Hashing;
+import io.fluxgossip.model.internal.NodeConfig.Timing;
 import io.fluxgossip.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.fluxgossip.simulator;
 
 import io.fluxgossip.model.Detection;
-import io.fluxgossip.model.LiveView;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.LiveView;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.simulation.Network;
 import java.time.Duration;

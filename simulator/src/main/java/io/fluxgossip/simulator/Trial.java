@@ -2,10 +2,10 @@ package io.fluxgossip.simulator;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.NodeConfig;
-import io.fluxgossip.model.NodeConfig.Selection;
-import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig.Selection;
+import io.fluxgossip.model.internal.NodeConfig.Timing;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Update;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.fluxgossip.model.Exchanges;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig.Selection;
-import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.NodeConfig.Selection;
+import io.fluxgossip.model.internal.NodeConfig.Timing;
 import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
 import java.util.stream.IntStream;

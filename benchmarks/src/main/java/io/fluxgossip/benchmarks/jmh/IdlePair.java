@@ -1,8 +1,8 @@
 package io.fluxgossip.benchmarks.jmh;
 
 import io.fluxgossip.model.Fingerprint;
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.internal.LiveView;
 import io.fluxgossip.protocol.Answered;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Effect;

@@ -2,7 +2,7 @@ package io.fluxgossip.benchmarks.ledger;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.ClusterHooks;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.Watch;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.MessageTally;
 import java.util.Collections;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.Simulation;

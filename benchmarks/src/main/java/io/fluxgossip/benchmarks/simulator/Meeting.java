@@ -6,7 +6,7 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.SimulatedNode;

@@ -3,7 +3,7 @@ package io.fluxgossip.benchmarks.simulator;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.MessageTally;
 
 /** Counts sent messages and bytes. */

@@ -5,7 +5,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
 import io.fluxgossip.simulator.SimulatedNode;

@@ -13,7 +13,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

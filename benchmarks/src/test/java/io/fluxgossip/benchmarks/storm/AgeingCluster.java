@@ -21,7 +21,7 @@ import io.fluxgossip.fixtures.Allocations;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.simulation.MessageTally;
 import io.fluxgossip.testing.MemoryStorage;

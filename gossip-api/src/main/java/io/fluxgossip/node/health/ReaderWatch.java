@@ -1,7 +1,7 @@
 package io.fluxgossip.node.health;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 import java.util.List;

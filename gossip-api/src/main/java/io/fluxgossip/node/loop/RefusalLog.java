@@ -1,7 +1,7 @@
 package io.fluxgossip.node.loop;
 
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import java.util.function.LongSupplier;
 import reactor.util.Logger;
 import reactor.util.Loggers;

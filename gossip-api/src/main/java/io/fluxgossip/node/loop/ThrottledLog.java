@@ -1,6 +1,6 @@
 package io.fluxgossip.node.loop;
 
-import io.fluxgossip.transport.TokenBucket;
+import io.fluxgossip.transport.internal.TokenBucket;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

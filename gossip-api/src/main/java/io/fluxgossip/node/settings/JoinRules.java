@@ -1,6 +1,6 @@
 package io.fluxgossip.node.settings;
 
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

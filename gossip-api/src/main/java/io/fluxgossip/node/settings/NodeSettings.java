@@ -1,7 +1,7 @@
 package io.fluxgossip.node.settings;
 
 import io.fluxgossip.Seeds;
-import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.fluxgossip.Shards;
 import io.fluxgossip.Singleton;
 import io.fluxgossip.View;
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.node.view.LocalView;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.fluxgossip.node.shard;
 
 import io.fluxgossip.Shards;
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Hashing;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Hashing;
+import io.fluxgossip.model.internal.Names;
 import java.time.Duration;
 
 /** The settings of {@link Shards}. */

@@ -7,7 +7,7 @@ import io.fluxgossip.View;
 import io.fluxgossip.ViewIndex;
 import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.node.stream.Rows;
 import java.time.Duration;
 import java.util.Collection;

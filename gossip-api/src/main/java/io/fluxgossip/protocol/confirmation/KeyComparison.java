@@ -1,8 +1,8 @@
 package io.fluxgossip.protocol.confirmation;
 
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.link.PeerLink;
 import io.fluxgossip.protocol.message.HashedWrite;

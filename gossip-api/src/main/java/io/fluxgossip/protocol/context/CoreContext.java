@@ -1,9 +1,9 @@
 package io.fluxgossip.protocol.context;
 
-import io.fluxgossip.model.NodeConfig;
-import io.fluxgossip.model.NodeConfig.Timing;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.model.internal.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig.Timing;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.exchange;
 
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Fingerprint;
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.Replica;
 import java.util.HashMap;

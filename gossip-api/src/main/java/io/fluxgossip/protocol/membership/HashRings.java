@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.membership;
 
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.Hashing;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.MemberStatus;
-import io.fluxgossip.model.NodeConfig.Selection;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.NodeConfig.Selection;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.message.MemberState;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.merge;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
-import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.internal.Hashing;
 
 /** The kinds of merging topics, which combine concurrent writes to a key instead of keeping the latest one. */
 public enum MergeKind {

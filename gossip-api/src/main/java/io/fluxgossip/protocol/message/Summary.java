@@ -1,6 +1,6 @@
 package io.fluxgossip.protocol.message;
 
-import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.internal.Hashing;
 
 /**
  * One hash over all topics that have the same exchange interval. An {@link Message.Exchange} sends it in place of a

@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.sketch;
 
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.message.CodedSymbol;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.store.Replica;

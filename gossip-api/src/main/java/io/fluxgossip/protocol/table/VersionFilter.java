@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.table;
 
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.message.DigestRequest;
 
 /**

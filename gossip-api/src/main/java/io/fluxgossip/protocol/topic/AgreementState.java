@@ -1,7 +1,7 @@
 package io.fluxgossip.protocol.topic;
 
-import io.fluxgossip.model.Hashing;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.context.Alarm;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;

@@ -1,8 +1,8 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.Exchanges;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 
 /**
  * The switches by which experiments turn parts of the repair off. In production all are on.

@@ -2,10 +2,10 @@ package io.fluxgossip.protocol.confirmation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.Hashing;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.Hashing;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.ConnectedCores;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.TwoCores;

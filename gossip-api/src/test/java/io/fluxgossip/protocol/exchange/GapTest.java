@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.LiveView;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.Counter;
 import io.fluxgossip.protocol.context.Effect;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.membership.Peers;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Dissemination;
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Topology;
+import io.fluxgossip.model.internal.LiveView;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.Effect;

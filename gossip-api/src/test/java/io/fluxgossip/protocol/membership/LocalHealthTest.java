@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.membership;
 
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.MemberStatus;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.Timer;

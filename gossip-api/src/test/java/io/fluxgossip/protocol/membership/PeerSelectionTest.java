@@ -2,10 +2,10 @@ package io.fluxgossip.protocol.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.LiveView;
-import io.fluxgossip.model.NodeConfig;
-import io.fluxgossip.model.NodeConfig.Selection;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.LiveView;
+import io.fluxgossip.model.internal.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig.Selection;
 import io.fluxgossip.protocol.context.CoreContext;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.LiveView;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.LiveView;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

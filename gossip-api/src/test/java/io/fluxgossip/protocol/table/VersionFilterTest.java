@@ -2,7 +2,7 @@ package io.fluxgossip.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.Hashing;
+import io.fluxgossip.model.internal.Hashing;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.fluxgossip.protocol.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.Peers;
 import java.util.AbstractList;

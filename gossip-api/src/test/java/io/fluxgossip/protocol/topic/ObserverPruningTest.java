@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Digest;
-import io.fluxgossip.model.LiveView;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.LiveView;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.TwoCores;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.membership.Peers;

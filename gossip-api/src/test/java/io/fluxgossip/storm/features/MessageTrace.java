@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import io.fluxgossip.access.Access;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.simulation.ClusterHooks;
 import java.io.BufferedOutputStream;

@@ -1,7 +1,7 @@
 package io.fluxgossip.storm.features;
 
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.NodeConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.storm.Regions;
 import io.fluxgossip.storm.SlowModes;
 import io.fluxgossip.storm.features.Step.Action;

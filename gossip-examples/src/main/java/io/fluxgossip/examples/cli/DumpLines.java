@@ -71,7 +71,7 @@ final class DumpLines {
             if (expires.isBefore(now.plusMillis(1))) {
                 return Optional.empty();
             }
-            long leftMillis = io.fluxgossip.model.Durations.bounded(Duration.between(now, expires))
+            long leftMillis = io.fluxgossip.model.internal.Durations.bounded(Duration.between(now, expires))
                     .toMillis();
             return Optional.of(new Value(value.topic(), value.key(), value.value(), "", 0, leftMillis));
         }

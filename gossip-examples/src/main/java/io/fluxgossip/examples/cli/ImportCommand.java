@@ -4,7 +4,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.examples.cli.DumpLines.Imported;
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -2,7 +2,6 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
-
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,9 +44,7 @@ final class ModeCommand extends TopicCommand {
         observed.switchMode(
                 topic(), topic -> isReset ? topic.resetMode(Scope.CLUSTER) : topic.switchTo(wanted(), Scope.CLUSTER));
         out.line(
-                Output.row().put("topic", topic()).put("mode", isReset ? RESET : wanted().toString()),
-                "topic",
-                "mode");
+                Output.row().put("topic", topic()).put("mode", isReset ? RESET : wanted().toString()), "topic", "mode");
         return 0;
     }
 }

@@ -1,6 +1,5 @@
 package io.fluxgossip.examples.cli;
 
-
 import io.fluxgossip.model.Bytes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -38,8 +37,6 @@ final class Output {
     static ObjectNode row() {
         return JsonNodeFactory.instance.objectNode();
     }
-
-
 
     /** Adds bytes, a counter, or the bytes of a set or of siblings. Bytes that are not UTF-8 become Base64. */
     static ObjectNode with(ObjectNode row, String name, Object value) {

@@ -1,6 +1,6 @@
 package io.fluxgossip.examples.cli;
 
-import io.fluxgossip.rsocket.WireSize;
+import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.Convergence;
 import io.fluxgossip.simulator.Experiment;
 import io.fluxgossip.simulator.LogisticModel;

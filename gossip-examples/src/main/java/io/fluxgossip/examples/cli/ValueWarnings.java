@@ -1,7 +1,7 @@
 package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.fluxgossip.rsocket.diagnosis;
 
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 
 /**
  * One result of an examination.

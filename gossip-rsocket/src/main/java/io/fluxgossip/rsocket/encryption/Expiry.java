@@ -1,6 +1,6 @@
 package io.fluxgossip.rsocket.encryption;
 
-import io.fluxgossip.model.Durations;
+import io.fluxgossip.model.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;

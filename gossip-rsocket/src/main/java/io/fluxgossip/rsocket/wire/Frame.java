@@ -3,7 +3,7 @@ package io.fluxgossip.rsocket.wire;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.ConnectionRefusedException.Reason;
-import io.fluxgossip.model.Names;
+import io.fluxgossip.model.internal.Names;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.Message;
 import java.nio.charset.StandardCharsets;

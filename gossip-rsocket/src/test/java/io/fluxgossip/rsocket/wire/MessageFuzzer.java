@@ -1,8 +1,8 @@
 package io.fluxgossip.rsocket.wire;
 
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;

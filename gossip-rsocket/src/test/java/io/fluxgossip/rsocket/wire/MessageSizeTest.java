@@ -3,7 +3,6 @@ package io.fluxgossip.rsocket.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.TestSeeds;
-import io.fluxgossip.rsocket.WireSize;
 import io.fluxgossip.rsocket.wire.Frame.Tell;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,11 +1,11 @@
 package io.fluxgossip.simulator.storm;
 
 import io.fluxgossip.model.Detection;
-import io.fluxgossip.model.NodeConfig;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.WriteRefusedException;
+import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.message.MemberState;
 import io.fluxgossip.protocol.store.HeapBudget;
 import io.fluxgossip.protocol.store.Replica;

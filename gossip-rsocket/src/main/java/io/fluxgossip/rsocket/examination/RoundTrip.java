@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.diagnosis;
+package io.fluxgossip.rsocket.examination;
 
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.protocol.message.DigestRequest;

@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.bounds;
+package io.fluxgossip.rsocket.admission;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.bounds;
+package io.fluxgossip.rsocket.admission;
 
 import java.net.SocketAddress;
 import java.util.HashMap;
@@ -15,8 +15,6 @@ import reactor.core.Disposable;
  * <p>A new connection always gets a slot. If its address has used its share, the oldest connection of that address is
  * evicted; otherwise, if all slots are taken, the oldest of all. A real member needs its slot only for a moment, so
  * idle connections cannot keep it out. Safe from any thread.
- *
- * @hidden
  */
 public final class WaitingRoom {
 

@@ -1,6 +1,7 @@
-package io.fluxgossip.transport;
+package io.fluxgossip.transport.internal;
 
 import io.fluxgossip.protocol.message.Hello;
+import io.fluxgossip.transport.Transport;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.fluxgossip.model;
+package io.fluxgossip.model.internal;
 
 import java.util.regex.Pattern;
 
@@ -6,8 +6,6 @@ import java.util.regex.Pattern;
  * Names as the wire carries them.
  *
  * <p>Not for applications: it is public because other packages of the library use it.
- *
- * @hidden
  */
 public final class Names {
 

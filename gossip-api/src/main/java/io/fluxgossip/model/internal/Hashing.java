@@ -1,5 +1,6 @@
-package io.fluxgossip.model;
+package io.fluxgossip.model.internal;
 
+import io.fluxgossip.model.NodeId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -8,8 +9,6 @@ import java.nio.ByteOrder;
  * The hash below fingerprints and drawn graphs: the same in every JVM, and good enough to be summed.
  *
  * <p>Not for applications: it is public because other packages of the library use it.
- *
- * @hidden
  */
 public final class Hashing {
 
@@ -49,7 +48,7 @@ public final class Hashing {
     }
 
     /** The hash of bytes, eight at a time, the first of them the lowest. */
-    static long hash(byte[] bytes) {
+    public static long hash(byte[] bytes) {
         long hash = GOLDEN ^ bytes.length;
         int at = 0;
         for (; at <= bytes.length - Long.BYTES; at += Long.BYTES) {

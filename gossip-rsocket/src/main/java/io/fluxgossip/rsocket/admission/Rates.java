@@ -1,6 +1,6 @@
-package io.fluxgossip.rsocket.bounds;
+package io.fluxgossip.rsocket.admission;
 
-import io.fluxgossip.transport.TokenBucket;
+import io.fluxgossip.transport.internal.TokenBucket;
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of requests per second from each remote address, with one token bucket for each. All IPv6 addresses
  * with the same first 64 bits count as one address. Safe from any thread.
- *
- * @hidden
  */
 public final class Rates {
 

@@ -1,8 +1,8 @@
-package io.fluxgossip.rsocket.bounds;
+package io.fluxgossip.rsocket.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.transport.TokenBucket;
+import io.fluxgossip.transport.internal.TokenBucket;
 import java.net.InetSocketAddress;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,8 @@
-package io.fluxgossip.rsocket;
+package io.fluxgossip.rsocket.wire;
 
 import io.fluxgossip.protocol.message.Message;
-import io.fluxgossip.rsocket.wire.Frame;
-import io.fluxgossip.rsocket.wire.FrameWriter;
 
-/**
- * Computes the size of messages on the network without sending them, for simulations and benchmarks.
- *
- * <p>Not for applications: it is public because other packages of the library use it.
- */
+/** Computes the size of messages on the network without sending them, for simulations and benchmarks. */
 public final class WireSize {
 
     private WireSize() {}

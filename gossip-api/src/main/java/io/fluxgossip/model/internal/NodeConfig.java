@@ -1,5 +1,8 @@
-package io.fluxgossip.model;
+package io.fluxgossip.model.internal;
 
+import io.fluxgossip.model.Detection;
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
-package io.fluxgossip.model;
+package io.fluxgossip.model.internal;
 
+import io.fluxgossip.model.NodeId;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,8 +11,6 @@ import java.util.TreeMap;
 /**
  * The members that a node considers up, in ascending order of their names. Many nodes can share one view, since it
  * contains nothing that is specific to one of them.
- *
- * @hidden
  */
 public record LiveView(List<NodeId> members) {
 

@@ -1,10 +1,12 @@
-package io.fluxgossip.rsocket.diagnosis;
+package io.fluxgossip.rsocket.examination;
 
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.protocol.message.Hello;
 import io.fluxgossip.protocol.message.MemberState;
+import io.fluxgossip.rsocket.diagnosis.Diagnosis;
+import io.fluxgossip.rsocket.diagnosis.Finding;
 import io.fluxgossip.rsocket.diagnosis.Finding.Kind;
 import io.fluxgossip.transport.Transport;
 import io.netty.channel.ConnectTimeoutException;
@@ -24,8 +26,6 @@ import reactor.core.publisher.Mono;
  * Connects to an address as a visitor, which a node checks like a member but does not add to its cluster, and describes
  * the result. If a node answers, the examination measures round trips, and checks its protocol version, its clock, its
  * certificate and whether large packets reach it. Otherwise it finds out why the connection has failed.
- *
- * @hidden
  */
 public final class Examination {
 
@@ -41,7 +41,7 @@ public final class Examination {
     /**
      * Creates an examination.
      *
-     * @param dialler opens the connections; its host is a {@link io.fluxgossip.transport.Visitor}
+     * @param dialler opens the connections; its host is a {@link io.fluxgossip.transport.internal.Visitor}
      * @param certificate records the certificate that the peer presents to the dialler
      * @param timeout the time limit of each step
      */

@@ -1,15 +1,12 @@
-package io.fluxgossip.rsocket;
+package io.fluxgossip.rsocket.wire;
 
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.protocol.message.Hello;
-import io.fluxgossip.rsocket.wire.Frame;
 
 /**
  * Extracts the hello of a peer, which states its cluster and its name, from the frame with which the peer answers the
  * hello of this node. Any transport that uses these frames can use it. Throws a {@link ConnectionRefusedException} with
  * the reason if either node refuses the other, or if the frame is not a welcome.
- *
- * <p>Not for applications.
  *
  * @param own the hello that this node has sent
  * @hidden

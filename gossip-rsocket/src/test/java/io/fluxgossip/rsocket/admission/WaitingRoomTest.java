@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.bounds;
+package io.fluxgossip.rsocket.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,9 @@
-package io.fluxgossip.transport;
+package io.fluxgossip.transport.internal;
 
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
+import io.fluxgossip.transport.Transport;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,8 +30,8 @@ final class VisitorResponder implements Transport.Inbound {
     @Override
     public void receiving() {}
 
-@Override
-public void ready() {
+    @Override
+    public void ready() {
         // Nothing waits for a visitor.
     }
 }

@@ -1,8 +1,9 @@
-package io.fluxgossip.transport;
+package io.fluxgossip.transport.internal;
 
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Hello;
+import io.fluxgossip.transport.Transport;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
-package io.fluxgossip.rsocket.diagnosis;
+package io.fluxgossip.rsocket.examination;
 
+import io.fluxgossip.rsocket.diagnosis.Finding;
 import io.fluxgossip.rsocket.diagnosis.Finding.Kind;
 import io.fluxgossip.rsocket.tls.Tls;
 import java.security.cert.X509Certificate;
@@ -11,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the certificate that a peer presents during a diagnosis, and checks whether it is missing or expires soon.
  * The certificate is captured by wrapping the identity rule of the TLS settings.
- *
- * @hidden
  */
 public final class ShownCertificate {
 

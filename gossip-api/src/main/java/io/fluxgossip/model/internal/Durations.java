@@ -1,4 +1,4 @@
-package io.fluxgossip.model;
+package io.fluxgossip.model.internal;
 
 import java.time.Duration;
 
@@ -7,8 +7,6 @@ import java.time.Duration;
  * not overflow.
  *
  * <p>Not for applications: it is public because other packages of the library use it.
- *
- * @hidden
  */
 public final class Durations {
 

@@ -1,9 +1,7 @@
-package io.fluxgossip.transport;
+package io.fluxgossip.transport.internal;
 
 /**
  * A rate limit that allows a number of actions at once, and then one for each new token. Safe from any thread.
- *
- * @hidden
  */
 public final class TokenBucket {
 
