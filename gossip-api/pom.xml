@@ -31,7 +31,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- javac cannot choose among the overloads of Codec.json without its TypeReference, also if Jackson 2 is used. -->
+    <!-- Also needed with Jackson 2: for the TypeReference of Codec.json, and for the properties that an update keeps. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>

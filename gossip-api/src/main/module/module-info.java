@@ -6,6 +6,7 @@ module io.fluxgossip.api {
     requires transitive reactor.core;
     requires transitive org.reactivestreams;
     requires transitive org.jspecify;
+    requires tools.jackson.core;
     requires static tools.jackson.databind;
     requires static com.fasterxml.jackson.databind;
     requires static com.fasterxml.jackson.annotation;

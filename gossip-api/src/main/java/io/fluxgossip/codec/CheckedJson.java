@@ -13,21 +13,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Writes and reads JSON, and checks that it can be read back. A record, so that codecs of one mapper and type are
- * equal.
- *
- * @param isStrict whether objects are refused that cannot be read back
+ * Writes and reads JSON, and checks that it can be read back. Instances of one mapper and type are equal.
  */
-public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
+public final class CheckedJson<T> {
 
     private static final Logger LOG = Loggers.getLogger("io.fluxgossip.GossipNode");
     private static final String JACKSON_3 = "tools.jackson.core:jackson-databind (Jackson 3)";
     private static final Pattern ONE_PROPERTY = Pattern.compile("(?s)\\{\"[^\"]*\":(.*)}");
     private static final PerClass<Checks> CHECKS = new PerClass<>(type -> new Checks());
+
+    private final JsonFormat<T> format;
+    private final boolean isStrict;
+    private final ClassCheck classes = new ClassCheck();
+
+    /** @param isStrict whether objects are refused that are read back differently */
+    public CheckedJson(JsonFormat<T> format, boolean isStrict) {
+        this.format = format;
+        this.isStrict = isStrict;
+    }
+
+    public JsonFormat<T> format() {
+        return format;
+    }
 
     /**
      * See {@link io.fluxgossip.Codec#json(Class)}. Jackson 3 is also unusable if the application has older annotations.
@@ -82,6 +94,17 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         return encode(isStrict ? format : format.withKotlinModule(), value);
     }
 
+    /** Adds to an updated value the properties of the stored one that this version of the application does not know. */
+    public Bytes keepUnknown(Bytes stored, Bytes updated) {
+        return Bytes.wrap(UnknownProperties.keep(
+                isStrict ? format : format.withKotlinModule(), stored.toArray(), updated.toArray()));
+    }
+
+    /** Returns whether an object has a set or map whose order may differ in an equal object, and so its bytes. */
+    public boolean hasOpenOrder(Object object, Bytes json) {
+        return !isStrict && ObjectParts.of(object, json.size()).stream().anyMatch(ObjectParts.Part::hasOpenOrder);
+    }
+
     private boolean survivesAsKey(T object) {
         try {
             return survives(format, object);
@@ -92,6 +115,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
 
     private Bytes encode(JsonFormat<T> writer, T object) {
         byte[] json = writer.write(object);
+        classes.check(writer, object, json);
         if (isStrict) {
             T read = read(writer, json);
             if (!Arrays.equals(json, writer.write(read))) {
@@ -106,7 +130,7 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
      * Without its module, a value class of Kotlin is written as an object with one property; the module reads that
      * value.
      */
-    private static <T> T read(JsonFormat<T> format, byte[] json) {
+    static <T> T read(JsonFormat<T> format, byte[] json) {
         try {
             return format.read(json);
         } catch (RuntimeException unreadable) {
@@ -127,11 +151,21 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
         return format.otherEncodingsOf(key).stream().map(Bytes::wrap).toList();
     }
 
-    /** Warns, once for a type, if equal keys may have different bytes. */
+    /** Warns, once for a type, if Jackson 3 writes other bytes for a key. */
     public void warnIfAmbiguous(Object key) {
         if (!isStrict) {
             CHECKS.get(format.rawType()).checkKey(format, key);
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CheckedJson<?> json && format.equals(json.format) && isStrict == json.isStrict;
+    }
+
+    @Override
+    public int hashCode() {
+        return format.hashCode();
     }
 
     @Override
@@ -227,12 +261,6 @@ public record CheckedJson<T>(JsonFormat<T> format, boolean isStrict) {
                             "keys of {} have other bytes with Jackson 3. Instances with both versions find each other's keys, but may create a key twice, and value(key) may miss it. To avoid that, use a record",
                             codec);
                 }
-                codec.unorderedPartOf(key)
-                        .ifPresent(type -> LOG.warn(
-                                "keys of {} contain a {}, whose elements have no fixed order: equal keys may not be"
-                                        + " found again. Codec.strictJson sorts them",
-                                codec,
-                                type));
             }
         }
     }

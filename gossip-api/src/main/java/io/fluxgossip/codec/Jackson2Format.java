@@ -4,15 +4,17 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -20,8 +22,6 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.type.CollectionType;
-import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
@@ -218,35 +218,28 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
     }
 
     @Override
-    public Optional<String> unorderedPartOf(Object key) {
-        List<Class<?>> parts = new ArrayList<>();
-        BeanSerializerModifier noting = new BeanSerializerModifier() {
-            @Override
-            public JsonSerializer<?> modifyCollectionSerializer(
-                    SerializationConfig config,
-                    CollectionType part,
-                    BeanDescription bean,
-                    JsonSerializer<?> serializer) {
-                parts.add(part.getRawClass());
-                return serializer;
-            }
+    public JsonFormat<T> sorted() {
+        return new Jackson2Format<>(Jackson2Sorting.mapper(builder(rawType)), reader, rawType);
+    }
 
-            @Override
-            public JsonSerializer<?> modifyMapSerializer(
-                    SerializationConfig config, MapType part, BeanDescription bean, JsonSerializer<?> serializer) {
-                parts.add(part.getRawClass());
-                return serializer;
-            }
-        };
-        write(
-                builder(rawType)
-                        .addModule(new SimpleModule().setSerializerModifier(noting))
-                        .build(),
-                key);
-        return parts.stream()
-                .filter(JsonFormat::isUnordered)
-                .map(Class::getSimpleName)
-                .findFirst();
+    @Override
+    public JsonTree trees() {
+        return JsonTree.JSON;
+    }
+
+    @Override
+    public List<String> propertiesOf(Class<?> bean) {
+        return mapper.getSerializationConfig().introspect(mapper.constructType(bean)).findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .map(BeanPropertyDefinition::getName)
+                .toList();
+    }
+
+    @Override
+    public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
+        return failure.getCause() instanceof InvalidDefinitionException invalid
+                ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)
+                : Optional.empty();
     }
 
     @Override

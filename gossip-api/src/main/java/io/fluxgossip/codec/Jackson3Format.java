@@ -1,7 +1,6 @@
 package io.fluxgossip.codec;
 
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,18 +13,18 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
-import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
-import tools.jackson.databind.type.CollectionType;
-import tools.jackson.databind.type.MapType;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
@@ -37,7 +36,7 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
 
     private static final PerClass<JsonMapper> STANDARD =
             new PerClass<>(type -> builder(type).build());
-    private static final PerClass<JsonMapper> SORTED = new PerClass<>(type -> SortedJson.mapper(builder(type)));
+    private static final PerClass<ObjectMapper> SORTED = new PerClass<>(type -> SortedJson.mapper(builder(type)));
 
     private static final PerClass<JsonMapper> READERS = new PerClass<>(type -> JsonFormat.kotlinModule(
                     "tools.jackson", type)
@@ -96,7 +95,7 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
         return withReader(SORTED.get(type), type);
     }
 
-    private static <T> JsonFormat<T> withReader(JsonMapper mapper, Class<T> type) {
+    private static <T> JsonFormat<T> withReader(ObjectMapper mapper, Class<T> type) {
         return new Jackson3Format<>(mapper, READERS.get(type), mapper.constructType(type));
     }
 
@@ -134,37 +133,35 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
     }
 
     @Override
-    public Optional<String> unorderedPartOf(Object key) {
-        List<Class<?>> parts = new ArrayList<>();
-        ValueSerializerModifier noting = new ValueSerializerModifier() {
-            @Override
-            public ValueSerializer<?> modifyCollectionSerializer(
-                    SerializationConfig config,
-                    CollectionType part,
-                    BeanDescription.Supplier bean,
-                    ValueSerializer<?> serializer) {
-                parts.add(part.getRawClass());
-                return serializer;
-            }
+    public JsonFormat<T> sorted() {
+        ObjectMapper sorting =
+                mapper == STANDARD.get(rawType()) ? SORTED.get(rawType()) : SortedJson.mapper(mapper.rebuild());
+        return new Jackson3Format<>(sorting, reader, type);
+    }
 
-            @Override
-            public ValueSerializer<?> modifyMapSerializer(
-                    SerializationConfig config,
-                    MapType part,
-                    BeanDescription.Supplier bean,
-                    ValueSerializer<?> serializer) {
-                parts.add(part.getRawClass());
-                return serializer;
-            }
-        };
-        mapper.rebuild()
-                .addModule(new SimpleModule().setSerializerModifier(noting))
-                .build()
-                .writeValueAsBytes(key);
-        return parts.stream()
-                .filter(JsonFormat::isUnordered)
-                .map(Class::getSimpleName)
-                .findFirst();
+    @Override
+    public JsonTree trees() {
+        return new JsonTree(mapper.tokenStreamFactory());
+    }
+
+    @Override
+    public List<String> propertiesOf(Class<?> bean) {
+        ClassIntrospector introspector = mapper.serializationConfig().classIntrospectorInstance();
+        JavaType beanType = mapper.constructType(bean);
+        return introspector
+                .introspectForSerialization(beanType, introspector.introspectClassAnnotations(beanType))
+                .findProperties()
+                .stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .map(BeanPropertyDefinition::getName)
+                .toList();
+    }
+
+    @Override
+    public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
+        return failure instanceof InvalidDefinitionException invalid
+                ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)
+                : Optional.empty();
     }
 
     @Override

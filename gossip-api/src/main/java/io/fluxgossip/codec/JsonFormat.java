@@ -2,14 +2,8 @@ package io.fluxgossip.codec;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.lang.reflect.Constructor;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /** Writes and reads one type with one version of Jackson. */
@@ -23,8 +17,17 @@ public interface JsonFormat<T> {
     /** Returns the format that writes with Kotlin's module as it reads with it; this one if there is no such module. */
     JsonFormat<T> withKotlinModule();
 
-    /** Returns the name of a type within this key whose elements have no fixed order; empty if there is none. */
-    Optional<String> unorderedPartOf(Object key);
+    /** Returns the format that writes equal sets and maps alike. Keep the result, since it may be expensive. */
+    JsonFormat<T> sorted();
+
+    /** Returns the reader and writer of documents in the syntax of this format, such as JSON or CBOR. */
+    JsonTree trees();
+
+    /** Returns the names of the properties that are written for a class. */
+    List<String> propertiesOf(Class<?> type);
+
+    /** Returns the class that Jackson cannot create from any document, if that is why reading has failed. */
+    Optional<Class<?>> unreadableClassOf(RuntimeException failure);
 
     /** Returns the bytes that other versions of Jackson or of this library write for a key; they may equal ours. */
     List<byte[]> otherEncodingsOf(Object key);
@@ -60,13 +63,6 @@ public interface JsonFormat<T> {
         return withParameters.size() == 1 && hasDefault && !hasOwnOrder
                 ? Optional.of(withParameters.get(0))
                 : Optional.empty();
-    }
-
-    /** Whether this is a set or map whose elements have no fixed order. */
-    static boolean isUnordered(Class<?> type) {
-        return Stream.of(Set.class, Map.class).anyMatch(kind -> kind.isAssignableFrom(type))
-                && Stream.of(SortedSet.class, EnumSet.class, SortedMap.class, EnumMap.class)
-                        .noneMatch(kind -> kind.isAssignableFrom(type));
     }
 
     /**

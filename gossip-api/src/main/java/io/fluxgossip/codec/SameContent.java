@@ -84,13 +84,20 @@ public final class SameContent {
                 : Optional.of(String.join(".", path));
     }
 
+    /** Returns the fields that JSON may store; none for a class of the JDK, or if its module hides them. */
+    static List<Field> storedFieldsOf(Class<?> type) {
+        return FIELDS.get(type).orElse(List.of()).stream()
+                .filter(field -> isStored(field) && !field.isSynthetic())
+                .toList();
+    }
+
     private static boolean isStored(Field field) {
         return !Modifier.isTransient(field.getModifiers())
                 && Stream.of(field.getAnnotations())
                         .noneMatch(mark -> mark.annotationType().getSimpleName().equals("JsonIgnore"));
     }
 
-    private static boolean isOfJdk(Class<?> type) {
+    static boolean isOfJdk(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }
 
@@ -162,7 +169,7 @@ public final class SameContent {
                         && one.toString().equals(other.toString()));
     }
 
-    private static @Nullable Object read(Field field, Object owner) {
+    static @Nullable Object read(Field field, Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException impossible) {

@@ -2,6 +2,7 @@ package io.fluxgossip.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,11 +12,13 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -32,16 +35,16 @@ final class SortedJson extends ValueSerializerModifier {
 
     private static final long serialVersionUID = 1;
 
-    private final transient JsonMapper mapper;
+    private final transient ObjectMapper mapper;
 
-    private SortedJson(JsonMapper.Builder builder) {
+    private SortedJson(MapperBuilder<?, ?> builder) {
         mapper = builder.enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
                 .addModule(new SimpleModule().setSerializerModifier(this))
                 .build();
     }
 
     /** Returns a mapper that writes the same bytes for equal objects. */
-    static JsonMapper mapper(JsonMapper.Builder builder) {
+    static ObjectMapper mapper(MapperBuilder<?, ?> builder) {
         return new SortedJson(builder).mapper;
     }
 
@@ -63,6 +66,12 @@ final class SortedJson extends ValueSerializerModifier {
                 : serializer;
     }
 
+    private String textOf(ObjectWriter writer, @Nullable Object value) {
+        return mapper.tokenStreamFactory().canHandleBinaryNatively()
+                ? HexFormat.of().formatHex(writer.writeValueAsBytes(value))
+                : writer.writeValueAsString(value);
+    }
+
     /** Writes a set, with the type of each element where the declared type asks for that. */
     private final class Elements extends StdContainerSerializer<Set<?>> {
         private final JavaType declared;
@@ -82,8 +91,8 @@ final class SortedJson extends ValueSerializerModifier {
             if (names != null && areAllOfDefaultType(elements, context)) {
                 names = null;
             }
-            Comparator<Object> order = Comparator.comparing(mapper::writeValueAsString)
-                    .thenComparing(mapper.writerFor(declared)::writeValueAsString)
+            Comparator<Object> order = Comparator.comparing(element -> textOf(mapper.writer(), element))
+                    .thenComparing(element -> textOf(mapper.writerFor(declared), element))
                     .thenComparing(
                             element -> element == null ? "" : element.getClass().getName());
             out.writeStartArray(elements);
@@ -163,7 +172,7 @@ final class SortedJson extends ValueSerializerModifier {
             }
             Map<Object, Object> sorted = new LinkedHashMap<>();
             map.entrySet().stream()
-                    .sorted(Comparator.comparing(entry -> mapper.writeValueAsString(Map.of(entry.getKey(), 0))))
+                    .sorted(Comparator.comparing(entry -> textOf(mapper.writer(), Map.of(entry.getKey(), 0))))
                     .forEach(entry -> sorted.put(entry.getKey(), entry.getValue()));
             return sorted;
         }

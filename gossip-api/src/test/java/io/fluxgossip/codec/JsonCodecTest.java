@@ -85,12 +85,6 @@ class JsonCodecTest {
                 .isEqualTo(Bytes.utf8("1.10"));
     }
 
-    /** Another service may read the value with a class of its own. */
-    @Test
-    void lenientCodecEncodesTypeItCannotDecode() {
-        assertThat(Codec.json(Shape.class).encode(new Circle(1))).isEqualTo(Bytes.utf8("{\"radius\":1.0}"));
-    }
-
     @Test
     void codecsOfDifferentMappersHaveDifferentToString() {
         JsonMappers mappers = new JsonMappers();

@@ -11,6 +11,7 @@ import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Lease;
 import io.fluxgossip.node.loop.RefusalLog;
+import io.fluxgossip.protocol.context.KeyChange;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.merge.LargeSets;
 import io.fluxgossip.protocol.merge.MergeKind;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,6 +52,9 @@ public final class EntryCodec<K, V> {
 
     /** Whether a key has shown that other versions of Jackson encode its type differently. */
     private volatile boolean hasOtherEncodings;
+
+    /** Null until a JSON key has had a set or a map. */
+    private final AtomicReference<@Nullable SortedKeys<K>> sortedKeys = new AtomicReference<>();
 
     /**
      * Creates the codec of an open topic.
@@ -104,16 +109,19 @@ public final class EntryCodec<K, V> {
     }
 
     /**
-     * Encodes a key. Keys are compared as bytes, so this warns of JSON keys that have no single encoding, and returns
-     * that of another version of Jackson if the topic has a value under it. Of several values, the last in the order of
+     * Encodes a key. Keys are compared as bytes, so the sets and maps of a JSON key are sorted, and it has the
+     * bytes of another version of Jackson if the topic has a value under it. Of several values, the last in the order of
      * bytes is the key's, as in views.
      */
     public Bytes encodeKey(K key) {
         Bytes bytes = encode("key", parts.keys(), key);
-        if (!(parts.keys() instanceof Codecs.Json<?> codec)) {
+        if (!(parts.keys() instanceof Codecs.Json<K> codec)) {
             return bytes;
         }
         codec.json().warnIfAmbiguous(key);
+        if (codec.json().hasOpenOrder(key, bytes)) {
+            return sortedKeysOf(codec).encode(key);
+        }
         if (!hasOtherEncodings && hasValue(bytes)) {
             return bytes;
         }
@@ -130,16 +138,33 @@ public final class EntryCodec<K, V> {
 
     /**
      * Returns the bytes of the one entry whose decoded key can equal this one. Returns null if the codec refuses the
-     * key or does not read it back as an equal one, or if another version of Jackson writes other bytes for it.
+     * key or does not read it back as an equal one, or if it may be stored under other bytes.
      */
     public @Nullable Bytes soleEncodingOf(K key) {
         try {
             Bytes bytes = encode("key", parts.keys(), key);
             boolean hasOthers = parts.keys() instanceof Codecs.Json<?> codec
-                    && !codec.json().otherEncodingsOf(key).stream().allMatch(bytes::equals);
+                    && (codec.json().hasOpenOrder(key, bytes)
+                            || !codec.json().otherEncodingsOf(key).stream().allMatch(bytes::equals));
             return !hasOthers && key.equals(parts.keys().decode(bytes)) ? bytes : null;
         } catch (RuntimeException refused) {
             return null;
+        }
+    }
+
+    private SortedKeys<K> sortedKeysOf(Codecs.Json<K> codec) {
+        if (sortedKeys.get() == null) {
+            sortedKeys.compareAndSet(
+                    null, new SortedKeys<>(codec.json().format().sorted(), store));
+        }
+        return Objects.requireNonNull(sortedKeys.get());
+    }
+
+    /** Called within the loop with the changes of the store. */
+    public void onChanges(List<? extends KeyChange<Bytes, Entry>> changes) {
+        SortedKeys<K> keys = sortedKeys.get();
+        if (keys != null) {
+            changes.forEach(change -> keys.onChanged(change.key()));
         }
     }
 
@@ -155,6 +180,14 @@ public final class EntryCodec<K, V> {
     /** Encodes a value. The key is used only in the message of an error. */
     public Bytes encodeValue(Bytes key, V value) {
         return encode("value", parts.values(), value, key);
+    }
+
+    /** Encodes the result of an update. JSON keeps the stored properties that this version does not know. */
+    public Bytes encodeUpdate(Entry stored, V value) {
+        Bytes updated = encodeValue(stored.key(), value);
+        return parts.values() instanceof Codecs.Json<V> codec
+                ? codec.json().keepUnknown(bytesOf(stored), updated)
+                : updated;
     }
 
     /** Encodes an object with any codec; {@code role} names it in an error, such as "value" or "element". */

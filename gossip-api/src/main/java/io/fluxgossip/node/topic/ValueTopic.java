@@ -163,15 +163,16 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
             return null;
         }
         Predicate<@Nullable Entry> isUnchanged = isUnchangedSince(held);
-        Bytes value = newValue == null ? null : codec.encodeValue(key, newValue);
-        if (value == null) {
+        if (newValue == null) {
             return TopicWriter.Attempt.of(new PendingWrite(key, null, null, isUnchanged));
+        }
+        if (held == null || oldValue == null) {
+            return TopicWriter.Attempt.of(new PendingWrite(
+                    key, codec.encodeValue(key, newValue), codec.parts().lease(), isUnchanged));
         }
         ownership.checkUpdateOf(held);
         return TopicWriter.Attempt.of(
-                oldValue == null
-                        ? new PendingWrite(key, value, codec.parts().lease(), isUnchanged)
-                        : PendingWrite.thatKeepsLease(key, value, isUnchanged));
+                PendingWrite.thatKeepsLease(key, codec.encodeUpdate(held, newValue), isUnchanged));
     }
 
     /**

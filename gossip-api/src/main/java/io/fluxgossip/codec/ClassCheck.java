@@ -1,0 +1,110 @@
+package io.fluxgossip.codec;
+
+import io.fluxgossip.codec.ObjectParts.Part;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses an object whose JSON does not bring its classes back: Jackson cannot create one of them, or creates a
+ * superclass that lacks some properties. Only classes decide, not the values of fields. An object is read back if it has
+ * a class in a field in which that class has not passed yet. Safe for any thread.
+ */
+final class ClassCheck {
+
+    private static final String ANNOTATION = "@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)";
+
+    private final Set<Place> passed = ConcurrentHashMap.newKeySet();
+
+    /** A class in a field. It has only names, so that it keeps no class loader in memory. */
+    private record Place(String owner, String field, String type) {
+
+        static Place of(Part part) {
+            Field field = part.field();
+            String type = part.value().getClass().getName();
+            return field == null
+                    ? new Place("", "", type)
+                    : new Place(field.getDeclaringClass().getName(), field.getName(), type);
+        }
+
+        Place with(Class<?> other) {
+            return new Place(owner, field, other.getName());
+        }
+    }
+
+    /** @throws IllegalArgumentException with what to change in the classes */
+    <T> void check(JsonFormat<T> format, T object, byte[] json) {
+        List<Part> parts = ObjectParts.of(object, json.length);
+        if (parts.stream().allMatch(part -> passed.contains(Place.of(part)))) {
+            return;
+        }
+        T copy = readBack(format, json);
+        if (copy == null) {
+            return;
+        }
+
+        Set<Place> copies =
+                ObjectParts.of(copy, json.length).stream().map(Place::of).collect(Collectors.toSet());
+        for (Part part : parts) {
+            if (!passed.contains(Place.of(part)) && !copies.contains(Place.of(part))) {
+                requireNoLoss(format, part, copies);
+            }
+        }
+        parts.forEach(part -> passed.add(Place.of(part)));
+    }
+
+    /** Returns null if the content is unreadable, which says nothing about the classes. */
+    private static <T> @Nullable T readBack(JsonFormat<T> format, byte[] json) {
+        try {
+            return CheckedJson.read(format, json);
+        } catch (RuntimeException unreadable) {
+            format.unreadableClassOf(unreadable).ifPresent(type -> {
+                throw new IllegalArgumentException(
+                        "Jackson cannot read a " + type.getName() + " back. " + remedyFor(type), unreadable);
+            });
+            return null;
+        }
+    }
+
+    private static String remedyFor(Class<?> type) {
+        if (type.isInterface() || Modifier.isAbstract(type.getModifiers())) {
+            return annotate(type);
+        }
+        return PropertyAliases.hasAnnotation(type, "kotlin.Metadata")
+                ? "Add the dependency jackson-module-kotlin"
+                : "Make it a record, or give it a constructor without parameters or one with @JsonCreator";
+    }
+
+    private static String annotate(Class<?> type) {
+        return "Annotate " + type.getSimpleName() + " with " + ANNOTATION
+                + (type.isSealed() ? "" : " and @JsonSubTypes");
+    }
+
+    private static void requireNoLoss(JsonFormat<?> format, Part part, Set<Place> copies) {
+        Class<?> type = part.value().getClass();
+        for (Class<?> base = type.getSuperclass(); base != null; base = base.getSuperclass()) {
+            List<String> lost =
+                    copies.contains(Place.of(part).with(base)) ? lostProperties(format, type, base) : List.of();
+            if (!lost.isEmpty()) {
+                throw new IllegalArgumentException("a " + type.getName() + " would be read back as a " + base.getName()
+                        + ", without " + lost + ". " + annotate(base));
+            }
+        }
+    }
+
+    /** A subclass that only computes properties, such as a proxy, loses nothing. */
+    private static List<String> lostProperties(JsonFormat<?> format, Class<?> type, Class<?> base) {
+        boolean hasOwnState = SameContent.storedFieldsOf(type).stream()
+                .anyMatch(field -> !field.getDeclaringClass().isAssignableFrom(base)
+                        && !field.getName().contains("$"));
+        List<String> inherited = format.propertiesOf(base);
+        return (hasOwnState ? format.propertiesOf(type).stream() : Stream.<String>empty())
+                .filter(property -> !inherited.contains(property))
+                .toList();
+    }
+}

@@ -1,0 +1,119 @@
+package io.fluxgossip.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.fluxgossip.Codec;
+import io.fluxgossip.model.Bytes;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A JSON codec refuses an object whose classes it cannot bring back, whichever objects it has written before. */
+@ParameterizedClass
+@ValueSource(ints = {2, 3})
+class JsonClassesTest {
+
+    private final int jackson;
+
+    JsonClassesTest(int jackson) {
+        this.jackson = jackson;
+    }
+
+    /** Has no annotation that names the subtype. */
+    sealed interface Payment permits Card {}
+
+    /** The only kind of payment. */
+    record Card(String number) implements Payment {}
+
+    /** Holds payments at some depth, or none. */
+    record Order(@Nullable Payment payment, Map<String, List<Payment>> refunds) {}
+
+    /** Names its subtypes. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Delivery permits Parcel {}
+
+    /** The only kind of delivery. */
+    record Parcel(int grams) implements Delivery {}
+
+    /** A class with subclasses, which it does not name. */
+    public static class Offer {
+        public String name = "tea";
+    }
+
+    /** Adds a property. */
+    public static class Discount extends Offer {
+        public int percent = 10;
+    }
+
+    /** Adds only what is computed or private. */
+    public static class Labelled extends Offer {
+        private final Object lock = new Object();
+
+        @Override
+        public String toString() {
+            synchronized (lock) {
+                return name;
+            }
+        }
+    }
+
+    /** Has a field for each class. */
+    record Shelf(Discount special, List<Offer> offers) {}
+
+    private <T> Codec<T> codec(Class<T> type) {
+        JsonFormat<T> format = jackson == 2 ? Jackson2Format.standard(type) : Jackson3Format.standard(type);
+        return new Codecs.Json<>(new CheckedJson<>(format, false));
+    }
+
+    @Test
+    void sealedInterfaceWithoutTypeNamesIsRefusedEachTime() {
+        Codec<Payment> codec = codec(Payment.class);
+
+        for (int attempt = 0; attempt < 200; attempt++) {
+            assertThatThrownBy(() -> codec.encode(new Card("1")))
+                    .hasMessageContaining("Annotate Payment with @JsonTypeInfo");
+        }
+    }
+
+    @Test
+    void nestedInterfaceIsRefusedAfterAnyNumberOfObjectsWithoutOne() {
+        Codec<Order> codec = codec(Order.class);
+        for (int written = 0; written < 200; written++) {
+            codec.encode(new Order(null, Map.of("a rather long key, so that no later order is larger", List.of())));
+        }
+
+        assertThatThrownBy(() -> codec.encode(new Order(new Card("1"), Map.of())))
+                .hasMessageContaining("Annotate Payment");
+        assertThatThrownBy(() -> codec.encode(new Order(null, Map.of("k", List.of(new Card("1"))))))
+                .hasMessageContaining("Annotate Payment");
+        assertThat(codec.decode(codec.encode(new Order(null, Map.of())))).isEqualTo(new Order(null, Map.of()));
+    }
+
+    @Test
+    void subclassThatWouldLoseAPropertyIsRefused() {
+        assertThatThrownBy(() -> codec(Offer.class).encode(new Discount()))
+                .hasMessageContainingAll("without [percent]", "Annotate Offer with @JsonTypeInfo", "@JsonSubTypes");
+    }
+
+    @Test
+    void subclassIsRefusedOnlyInTheFieldThatLosesIt() {
+        Codec<Shelf> codec = codec(Shelf.class);
+        codec.encode(new Shelf(new Discount(), List.of(new Offer())));
+
+        assertThatThrownBy(() -> codec.encode(new Shelf(new Discount(), List.of(new Offer(), new Discount()))))
+                .hasMessageContaining("without [percent]");
+    }
+
+    @Test
+    void annotatedInterfaceAndSubclassWithoutFurtherPropertiesAreWritten() {
+        Codec<Delivery> deliveries = codec(Delivery.class);
+
+        assertThat(deliveries.decode(deliveries.encode(new Parcel(5)))).isEqualTo(new Parcel(5));
+        assertThat(codec(Offer.class).encode(new Labelled())).isEqualTo(Bytes.utf8("{\"name\":\"tea\"}"));
+    }
+}

@@ -1,0 +1,161 @@
+package io.fluxgossip.codec;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import io.fluxgossip.Codec;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What a JSON codec makes of the bytes that another version has written. The node n1 reads and writes them as text. */
+@ParameterizedClass
+@ValueSource(strings = {"Jackson 2", "Jackson 3", "own mapper"})
+class JsonUpdatesAndKeysTest {
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+    private final Topic<String, String> texts = cluster.node("n1").topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+    private final String mapper;
+
+    JsonUpdatesAndKeysTest(String mapper) {
+        this.mapper = mapper;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** One line of a cart. */
+    record Item(String sku, int count) {}
+
+    /** Has objects in a field, a list, a set and a map. */
+    record Cart(
+            @Nullable Item first,
+            @Nullable List<Item> list,
+            @Nullable Set<Item> set,
+            @Nullable Map<String, Item> map) {}
+
+    /** Has been renamed. */
+    record Article(@JsonAlias("title") String name) {}
+
+    /** A key whose parts have no order, except for the list. */
+    record Audience(Set<String> roles, Map<String, Integer> limits, List<String> path) {}
+
+    private <T> Codec<T> codec(Class<T> type) {
+        return switch (mapper) {
+            case "Jackson 2" -> new Codecs.Json<>(new CheckedJson<>(Jackson2Format.standard(type), false));
+            case "Jackson 3" -> Codec.json(type);
+            default -> Codec.json(JsonMapper.builder().build(), type);
+        };
+    }
+
+    private static String json(String withSingleQuotes) {
+        return withSingleQuotes.replace('\'', '"');
+    }
+
+    private <T> @Nullable String afterUpdate(String stored, Class<T> type, UnaryOperator<T> change) {
+        Topic<String, T> typed = cluster.node("n2").topic(TopicSpec.of("t", Codec.utf8(), codec(type)));
+        texts.put("k", json(stored)).block();
+        cluster.advance(ofSeconds(2));
+        typed.update("k", value -> value == null ? null : change.apply(value)).block();
+        cluster.advance(ofSeconds(2));
+        return texts.get("k");
+    }
+
+    @Test
+    void updateKeepsUnknownPropertiesExactly() {
+        String unknown = "'paths':['/a',null],'price':2.50,'huge':123456789012345678901234567890,'on':true}";
+
+        assertThat(afterUpdate("{'sku':'a','count':1," + unknown, Item.class, item -> new Item("a", 2)))
+                .isEqualTo(json("{'sku':'a','count':2," + unknown));
+    }
+
+    @Test
+    void updateKeepsUnknownPropertiesOfNestedObjectsThatRemain() {
+        String stored = "{'first':{'sku':'a','count':1,'x':1},'map':{'m':{'sku':'m','count':1,'x':2},"
+                + "'gone':{'sku':'g','count':1,'x':3}}}";
+
+        assertThat(afterUpdate(
+                        stored,
+                        Cart.class,
+                        cart -> new Cart(new Item("a", 2), null, null, Map.of("m", new Item("m", 2)))))
+                .isEqualTo(json("{'first':{'sku':'a','count':2,'x':1},'list':null,'set':null,"
+                        + "'map':{'m':{'sku':'m','count':2,'x':2}}}"));
+    }
+
+    @Test
+    void elementsOfAListKeepTheirPropertiesWhenTheyMoveOrChange() {
+        String stored =
+                "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2},{'sku':'c','count':1,'x':3}]}";
+        List<Item> updated = List.of(new Item("c", 1), new Item("b", 5), new Item("a", 1), new Item("d", 1));
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(null, updated, null, null)))
+                .contains(json("[{'sku':'c','count':1,'x':3},{'sku':'b','count':5,'x':2},{'sku':'a','count':1,'x':1},"
+                        + "{'sku':'d','count':1}]"));
+    }
+
+    @Test
+    void elementsOfASetKeepTheirOwnProperties() {
+        String stored = "{'set':[{'sku':'c','count':1,'x':3},{'sku':'b','count':1,'x':2},{'sku':'a','count':1,'x':1}]}";
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(new Item("z", 1), null, cart.set(), null)))
+                .contains(json("'a','count':1,'x':1"), json("'b','count':1,'x':2"), json("'c','count':1,'x':3"));
+    }
+
+    @Test
+    void aliasDoesNotUndoAnUpdateAndOtherPropertiesStay() {
+        assertThat(afterUpdate("{'title':'tea','x':1}", Article.class, article -> new Article("mate")))
+                .isEqualTo(json("{'name':'mate','x':1}"));
+    }
+
+    private static Audience audience(String first, String second) {
+        Map<String, Integer> limits = new LinkedHashMap<>();
+        List.of(first, second).forEach(role -> limits.put(role, 1));
+        return new Audience(new LinkedHashSet<>(List.of(first, second)), limits, List.of("z", "a"));
+    }
+
+    private Topic<Audience, String> menus() {
+        return cluster.node("n2").topic(TopicSpec.of("t", codec(Audience.class), Codec.utf8()));
+    }
+
+    @Test
+    void equalKeysHaveEqualBytes() {
+        Topic<Audience, String> menus = menus();
+        menus.put(audience("buyer", "admin"), "full").block();
+        cluster.advance(ofSeconds(2));
+
+        assertThat(menus.get(audience("admin", "buyer"))).isEqualTo("full");
+        assertThat(texts.keys())
+                .containsExactly(json("{'roles':['admin','buyer'],'limits':{'admin':1,'buyer':1},'path':['z','a']}"));
+    }
+
+    @Test
+    void keyThatIsStoredInAnotherOrderIsReadReplacedAndRemoved() {
+        Topic<Audience, String> menus = menus();
+        assertThat(menus.get(audience("admin", "buyer"))).isNull();
+        String stored = json("{'roles':['buyer','admin'],'limits':{'admin':1,'buyer':1},'path':['z','a']}");
+        texts.put(stored, "full").block();
+        cluster.advance(ofSeconds(2));
+
+        assertThat(menus.get(audience("admin", "buyer"))).isEqualTo("full");
+        menus.put(audience("buyer", "admin"), "short").block();
+        cluster.advance(ofSeconds(2));
+        assertThat(texts.snapshot()).isEqualTo(Map.of(stored, "short"));
+        menus.remove(audience("admin", "buyer")).block();
+        assertThat(menus.size()).isZero();
+    }
+}
