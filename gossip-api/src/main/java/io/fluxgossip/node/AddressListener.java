@@ -5,9 +5,6 @@ import io.fluxgossip.model.Address;
 /** Receives what the transport finds out about the address of its node. Safe from any thread. */
 public interface AddressListener {
 
-    /** Called before the port is opened, if the system chooses that port. Such a node cannot be a seed. */
-    void onRandomPort();
-
     /** Called when the machine has lost the address that the node advertises. */
     void onAddressLost(Address advertised);
 

@@ -75,7 +75,8 @@ record TopicFactory(
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 
         RefusedWrites refusals = new RefusedWrites(loop, spec.name(), replica.capacity());
-        TopicWriter topicWriter = pipeline.createWriter(spec.name(), gate, refusals, mayBeHeldBack, journalBarrier);
+        TopicWriter topicWriter = pipeline.createWriter(
+                spec.name(), gate, refusals, mayBeHeldBack && settings.isStrict(), journalBarrier);
         WriteReceipts receipts =
                 new WriteReceipts(loop, core, waits, topicWriter, members, joining, connections, spec.name());
         ForeignEntries foreign = new ForeignEntries(loop::now);
@@ -109,8 +110,7 @@ record TopicFactory(
         MergedTopic merged = MergingTopicFactory.createMergedState(spec, replica, loop, settings, members, foreign);
         return merged != null
                 ? new CellTopic<>(parts, services, merged)
-                : new ValueTopic<>(
-                        parts, services, members, new OwnershipGuard(loop.id(), spec.name(), settings.isStrict()));
+                : new ValueTopic<>(parts, services, members, new OwnershipGuard(loop.id(), spec.name()));
     }
 
     private Replica emptyReplica(TopicSpec<?, ?> spec) {

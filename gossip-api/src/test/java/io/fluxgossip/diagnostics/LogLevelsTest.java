@@ -121,7 +121,10 @@ class LogLevelsTest {
         assertThat(log.warnings()).isEmpty();
 
         cluster.advance(ofMinutes(2));
-        assertThat(log.warnings()).singleElement().asString().contains("cannot connect to nowhere:1");
+        assertThat(log.warnings())
+                .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains("cannot connect to nowhere:1"),
+                        line -> assertThat(line).contains("late is not ready", "fluxgossip.expected-members"));
     }
 
     @ParameterizedTest
@@ -131,7 +134,8 @@ class LogLevelsTest {
         cluster.add("typo");
         cluster.advance(ofSeconds(1));
         leave("typo");
-        cluster.add("late", spec -> spec.seeds(Seeds.fixed(seeds.split(",", -1))));
+        cluster.add(
+                "late", spec -> spec.seeds(Seeds.fixed(seeds.split(",", -1))).joinUnansweredWithin(ofSeconds(10)));
         cluster.advance(ofMinutes(5));
 
         assertThat(log.warnings()).hasSize(warnings).allMatch(line -> line.contains("cannot connect to typo:1"));

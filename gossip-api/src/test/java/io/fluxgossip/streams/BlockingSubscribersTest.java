@@ -145,6 +145,7 @@ class BlockingSubscribersTest {
         VirtualTimeScheduler time = VirtualTimeScheduler.create();
         GossipNode node = NodeSpec.of("test", "n")
                 .seeds(Seeds.fixed(new Address("elsewhere", 1)))
+                .joinUnansweredWithin(Duration.ofMinutes(2))
                 .timers(time)
                 .start(new NoNetwork())
                 .blockOptional(LIMIT)

@@ -89,10 +89,10 @@ class WrongDeploymentTest {
     }
 
     @Test
-    void unreadableValuesAreReportedUntilTheyAreCorrected() {
+    void unreadableValuesOfAPartialTopicAreReportedUntilTheyAreCorrected() {
         Topic<String, String> old = fill(10, 90);
         GossipNode node = start("new", false);
-        node.topic(NUMBERS);
+        node.topic(NUMBERS.partial());
 
         assertThat(becomesReady(node)).isTrue();
         assertThat(reasonsOf(node)).contains("topic 't'", "90 of 100", "cannot be decoded");
@@ -107,16 +107,19 @@ class WrongDeploymentTest {
     @CsvSource({
         "0, 0, true",
         "0, 1, true",
-        "0, 4, true",
+        "0, 2, false",
+        "1, 1, true",
+        "1, 2, false",
+        "2, 2, true",
         "0, 5, false",
         "2, 3, false",
         "3, 3, true",
         "700, 300, true",
         "300, 700, false"
     })
-    void strictNodeIsHeldBackIfMostOfAtLeastFiveValuesAreUnreadable(int readable, int unreadable, boolean isReady) {
+    void nodeIsHeldBackIfAtLeastTwoValuesAreUnreadableAndTheMajority(int readable, int unreadable, boolean isReady) {
         fill(readable, unreadable);
-        GossipNode node = start("new", true);
+        GossipNode node = start("new", false);
         node.topic(NUMBERS);
 
         assertThat(becomesReady(node)).isEqualTo(isReady);
@@ -129,7 +132,7 @@ class WrongDeploymentTest {
         node.topic(TopicSpec.of("t", Codec.json(UUID.class), Codec.utf8()));
 
         assertThat(becomesReady(node)).isFalse();
-        assertThat(reasonsOf(node)).contains("the key of entry", "Roll this version back");
+        assertThat(reasonsOf(node)).contains("the key of entry", "Deploy a version that can read the values");
     }
 
     @Test
@@ -225,6 +228,8 @@ class WrongDeploymentTest {
         cluster.runUntil(strict.leave().toFuture()::isDone);
 
         GossipNode lenient = start("lenient", false);
+        lenient.topic(TopicSpec.of("earlier", Codec.utf8(), Codec.utf8()));
+        assertThat(becomesReady(lenient)).as("later topics are only reported").isTrue();
         ReplicatedTopic wrong = open(lenient, next, 1);
         assertThat(becomesReady(lenient)).isTrue();
         assertThat(wrong.size()).isOne();
@@ -254,17 +259,39 @@ class WrongDeploymentTest {
     }
 
     @Test
-    void updateOfAValueThatAnotherMemberOwnsFailsOnlyOnAStrictNode() {
-        Topic<String, String> owner = start("owner", true).topic(TEXTS);
-        Topic<String, String> strict = start("strict", true).topic(TEXTS);
-        Topic<String, String> lenient = start("lenient", false).topic(TEXTS);
+    void updateOfAValueThatAnotherMemberOwnsFailsAndLeavesItsOwner() {
+        Topic<String, String> owner = start("owner", false).topic(TEXTS);
+        Topic<String, String> other = start("other", false).topic(TEXTS);
         owner.put("user", "online", Put.owned()).block();
         cluster.advance(ofSeconds(5));
 
-        assertThatThrownBy(strict.update("user", status -> "away")::block)
-                .hasMessageContaining("takes the ownership of a value from owner");
+        assertThatThrownBy(other.update("user", status -> "away")::block)
+                .hasMessageContaining("would take the ownership of a value from owner");
         assertThat(owner.update("user", status -> "busy").block()).isNotNull();
-        assertThat(lenient.update("user", status -> "away").block()).isNotNull();
+
+        cluster.node("owner").leave().subscribe();
+        cluster.advance(ofSeconds(5));
+        assertThat(other.get("user")).isNull();
+    }
+
+    @Test
+    void firstWritesDoNotWaitByDefaultAndFailOnceTheTopicIsHeldBack() {
+        fill(0, 10);
+        GossipNode node = start("new", false);
+        Topic<String, Long> numbers = node.topic(NUMBERS);
+
+        assertThat(numbers.put("early", 1L).toFuture()).isCompleted();
+        assertThat(becomesReady(node)).isFalse();
+        assertThatThrownBy(numbers.put("k0", 1L)::block).hasMessageContaining("is held back");
+    }
+
+    @Test
+    void strictNodeHoldsBackAPartialTopicToo() {
+        fill(0, 10);
+        GossipNode node = start("new", true);
+        node.topic(NUMBERS.partial());
+
+        assertThat(becomesReady(node)).isFalse();
     }
 
     @Test
@@ -433,7 +460,7 @@ class WrongDeploymentTest {
     void memberThatCouldNeverReadTheTopicIsNoWitness() {
         fill(0, 10);
         GossipNode lenient = start("lenient", false);
-        lenient.topic(NUMBERS);
+        lenient.topic(NUMBERS.partial());
         assertThat(becomesReady(lenient)).isTrue();
 
         assertThat(becomesReady(strictReaderOfNumbers("new"))).isFalse();
@@ -444,7 +471,7 @@ class WrongDeploymentTest {
     void memberThatCouldNotReadTheFirstFewValuesIsNoWitness(int values) {
         Topic<String, String> old = fill(0, values);
         GossipNode lenient = start("lenient", false);
-        lenient.topic(NUMBERS);
+        lenient.topic(NUMBERS.partial());
         assertThat(becomesReady(lenient)).isTrue();
         IntStream.range(0, 30).forEach(i -> old.put("k" + i, "text").block());
 

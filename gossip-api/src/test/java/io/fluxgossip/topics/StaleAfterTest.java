@@ -194,7 +194,8 @@ class StaleAfterTest {
         write(ofSeconds(5));
         cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
         cluster.crash("n3");
-        Topic<String, String> empty = cluster.restart("n3").topic(SPEC);
+        Topic<String, String> empty = cluster.restart("n3", spec -> spec.joinUnansweredWithin(ofMinutes(2)))
+                .topic(SPEC);
         List<Boolean> stale = watch(empty, Ack.holders());
         List<Boolean> orAlone = watch(empty, Ack.holders().orAlone());
         cluster.advance(ofMinutes(10));

@@ -1,5 +1,7 @@
 package io.fluxgossip.rsocket;
 
+import io.fluxgossip.model.ConnectionRefusedException;
+import io.fluxgossip.model.ConnectionRefusedException.Reason;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -10,10 +12,15 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -36,7 +43,7 @@ final class HostAddresses {
 
     private HostAddresses() {}
 
-    /** Emits the result of the first attempt that succeeds. If all fail, fails with the error of the last one. */
+    /** Emits the result of the first attempt that succeeds. If all fail, fails with the error that says most. */
     static <T> Mono<T> tryEach(String host, Duration totalTimeout, Function<InetAddress, Mono<T>> attempt) {
         return resolve(host)
                 .flatMap(addresses -> tryEach(addresses, totalTimeout.dividedBy(addresses.size()), attempt));
@@ -54,15 +61,55 @@ final class HostAddresses {
     /** Tries the addresses in order, each with the same timeout, until an attempt succeeds. */
     static <T> Mono<T> tryEach(
             List<InetAddress> addresses, Duration timeoutPerAddress, Function<InetAddress, Mono<T>> attempt) {
-        return addresses.stream()
-                .map(address -> attempt.apply(address)
-                        .onErrorResume(
-                                ConnectException.class,
-                                failure -> keepOnlyIfRefused(failure, LOCAL_REFUSAL)
-                                        .flatMap(Mono::error))
-                        .timeout(timeoutPerAddress))
-                .reduce((first, next) -> first.onErrorResume(failure -> next))
-                .orElseGet(Mono::empty);
+        return Mono.defer(() -> {
+            Map<InetAddress, Throwable> failures = new LinkedHashMap<>();
+            return Flux.fromIterable(addresses)
+                    .concatMap(
+                            address -> attempt.apply(address)
+                                    .onErrorResume(
+                                            ConnectException.class,
+                                            failure -> keepOnlyIfRefused(failure, LOCAL_REFUSAL)
+                                                    .flatMap(Mono::error))
+                                    .timeout(timeoutPerAddress)
+                                    .doOnError(failure -> failures.put(address, failure))
+                                    .onErrorComplete(),
+                            0)
+                    .next()
+                    .switchIfEmpty(Mono.defer(
+                            () -> Mono.justOrEmpty(mostTelling(failures)).flatMap(Mono::error)));
+        });
+    }
+
+    private static Optional<Throwable> mostTelling(Map<InetAddress, Throwable> failures) {
+        return failures.entrySet().stream()
+                .max(Comparator.comparing(failed -> Outcome.of(
+                        failed.getValue(),
+                        failed.getKey().getClass()
+                                == failures.keySet().iterator().next().getClass())))
+                .map(Map.Entry::getValue);
+    }
+
+    /**
+     * What a failed attempt says about the nodes behind a host name, least first. A name of several nodes counts as this
+     * node, or as closed, only if no member can be hidden behind a silent address.
+     */
+    private enum Outcome {
+        /** An address of another family than the first one, to which this machine often has no route. */
+        SILENT_IN_OTHER_FAMILY,
+        CLOSED,
+        SELF,
+        SILENT,
+        REFUSED_BY_NODE;
+
+        static Outcome of(Throwable failure, boolean isOfFirstFamily) {
+            if (failure instanceof ConnectionRefusedException refused) {
+                return refused.reason() == Reason.SELF ? SELF : REFUSED_BY_NODE;
+            }
+            if (failure instanceof ConnectException) {
+                return CLOSED;
+            }
+            return isOfFirstFamily ? SILENT : SILENT_IN_OTHER_FAMILY;
+        }
     }
 
     /**

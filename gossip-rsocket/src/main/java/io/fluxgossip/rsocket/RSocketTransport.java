@@ -1,7 +1,6 @@
 package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.CannotListenException;
-import io.fluxgossip.node.AddressListener;
 import io.fluxgossip.rsocket.encryption.Encryption;
 import io.fluxgossip.rsocket.encryption.PlainSockets;
 import io.fluxgossip.rsocket.encryption.TlsSockets;
@@ -49,9 +48,6 @@ final class RSocketTransport implements Transport {
     }
 
     private Mono<Listener> listen(Host host, Encryption encryption) {
-        if (spec.bind().port() == 0 && host instanceof AddressListener node) {
-            node.onRandomPort();
-        }
         RSocketListener listener = new RSocketListener(spec, host, encryption);
         return TcpServer.create()
                 .runOn(listener.eventLoop())

@@ -21,7 +21,7 @@ record Sample(int own, int size, int unreadable, String firstError) {
 
     static final Sample EMPTY = new Sample(0, 0, 0, "");
 
-    /** Fewer values say too little, and one bad value must not block a start. */
+    /** Number of values that are decoded, however large they are. */
     private static final int MIN_SIZE = 5;
 
     private static final int MAX_SIZE = 100;
@@ -78,8 +78,9 @@ record Sample(int own, int size, int unreadable, String firstError) {
         return size > 0 && unreadable == size;
     }
 
+    /** One bad value must not block a start. */
     boolean isMostlyUnreadable() {
-        return size >= MIN_SIZE && 2 * unreadable > size;
+        return unreadable > 1 && 2 * unreadable > size;
     }
 
     boolean isMostlyUnreadableWithOwn() {

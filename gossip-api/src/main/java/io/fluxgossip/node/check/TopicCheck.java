@@ -29,7 +29,7 @@ import reactor.util.Loggers;
  *
  * <pre>
  * ARRIVING ──► ON_TRIAL ──► ADMITTED
- *     └─────────────────────────▲   unless the node is strict and the topic has other holders
+ *     └─────────────────────────▲   unless the node is starting and the topic has other holders
  * </pre>
  *
  * <p>All state belongs to the loop. Only the sample is decoded on another thread.
@@ -53,8 +53,9 @@ final class TopicCheck {
     /** Time for which members are asked about the kind of a topic whose entries show no fault. */
     private static final Duration ASKING_LIMIT = Duration.ofSeconds(2);
 
-    private static final String REMEDY = ". Roll this version back, correct or delete the values on another member,"
-            + " or start without strict (fluxgossip.strict)";
+    private static final String REMEDY =
+            ". Deploy a version that can read the values, or correct or delete them on another member. If this service needs only"
+                    + " a part of them, declare the topic partial() (fluxgossip.topics.NAME.partial), and start without strict";
 
     private enum Phase {
         ARRIVING,
@@ -178,7 +179,10 @@ final class TopicCheck {
      * group is asked, since one witness in it decides.
      */
     private Mono<List<Holder>> servingAmong(List<NodeId> holders, Sample sample, boolean wasHeldBack) {
-        if (holders.isEmpty()) {
+        boolean showsNoFault =
+                !cannotRead(sample) && topic.foreignEntries().writer().isEmpty();
+        // Only a strict node spends a round trip on the kind of a topic without entries.
+        if (holders.isEmpty() || (showsNoFault && (sample.size() > 0 || !node.isStrict))) {
             return Mono.just(List.of());
         }
         if (cannotRead(sample)) {

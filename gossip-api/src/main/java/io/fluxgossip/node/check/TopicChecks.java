@@ -17,7 +17,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Runs a {@link TopicCheck} for each open topic of a node, and decides which topics may be held back: those that
- * a strict node opens before it is ready for the first time, or while its application is starting. Later topics are
+ * a node opens before it is ready for the first time, or while its application is starting. Later topics are
  * only reported, since all instances of a service may open one at the same moment.
  */
 public final class TopicChecks {
@@ -42,13 +42,15 @@ public final class TopicChecks {
     private final Set<String> unready = new HashSet<>();
 
     private final Set<String> heldBack = ConcurrentHashMap.newKeySet();
-    private final boolean isStrict;
+    final boolean isStrict;
 
     /** The time at which {@link #READY_AFTER_MILLIS} is used up; {@link #PAUSED} while no time counts. */
     private volatile long startEndsMillis = PAUSED;
 
     /** The part of {@link #READY_AFTER_MILLIS} that was left at the last pause. */
     private long remainingMillis = READY_AFTER_MILLIS;
+
+    private boolean wereAllReady;
 
     private volatile boolean wasReady;
     private volatile boolean isApplicationStarting;
@@ -87,7 +89,14 @@ public final class TopicChecks {
     private void onSettled(String topic) {
         if (unready.remove(topic) && unready.isEmpty() && startEndsMillis == PAUSED) {
             startEndsMillis = loop.now() + remainingMillis;
+            wereAllReady = true;
         }
+    }
+
+    /** Returns whether a topic is not ready, and there was no moment at which all were. */
+    public boolean isStarting() {
+        assert loop.isWithin();
+        return !unready.isEmpty() && !wereAllReady;
     }
 
     private boolean hasServedLongEnough() {
@@ -110,10 +119,13 @@ public final class TopicChecks {
         isApplicationStarting = isStarting;
     }
 
-    /** Returns whether a topic that is opened at this moment may be held back. Safe for any thread. */
-    public boolean mayHoldBackNewTopic() {
+    /**
+     * Returns whether a topic that is opened at this moment may be held back. A partial topic may be shared with
+     * services whose values this one need not read, so only a strict node holds it back. Safe for any thread.
+     */
+    public boolean mayHoldBackNewTopic(boolean isPartial) {
         boolean hasBeenReady = wasReady || hasServedLongEnough();
-        return isStrict && (isApplicationStarting || !hasBeenReady);
+        return (isStrict || !isPartial) && (isApplicationStarting || !hasBeenReady);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fluxgossip.node.health;
 
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Health.State;
 import io.fluxgossip.node.join.Joining;
@@ -18,6 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Derives the {@link Health} of a node, and publishes it for {@code GossipNode.health()}. Any thread may read it. The
@@ -32,6 +35,8 @@ import reactor.core.publisher.Flux;
  * </ol>
  */
 public final class HealthMonitor {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /** Local health score from which on this node is reported as slow: missed answers minus received ones. */
     private static final int SLOW_NODE_SCORE = 4;
@@ -71,7 +76,7 @@ public final class HealthMonitor {
     /** The time until which the last failure to store a topic counts, by the name of the topic. */
     private final Map<String, Long> storageFaultEndMillis = new TreeMap<>();
 
-    /** The reason for each topic that lacks room to become ready, by its name. */
+    /** The reason for each topic that does not become ready by itself, by its name. */
     private final Map<String, String> incompleteTopics = new TreeMap<>();
 
     /** The reasons that leave the state as it is, by their subjects. */
@@ -143,14 +148,17 @@ public final class HealthMonitor {
         return storageFaultEndMillis.isEmpty();
     }
 
-    /** Sets the limits that keep a topic from becoming ready, for the next check; none if it is ready or closed. */
-    public void setExceededLimits(String topic, List<String> limits) {
+    /** Sets why a topic does not become ready by itself, for the next check, and logs it; null if nothing prevents that. */
+    public void setObstacle(String topic, @Nullable String obstacle) {
         assert loop.isWithin();
-        incompleteTopics.remove(topic);
-        limits.forEach(limit -> incompleteTopics.put(
-                topic,
-                "topic '" + topic + "' is not ready: members hold more than this node's limit of " + limit
-                        + ". Raise it, delete keys, or declare the topic partial()"));
+        if (obstacle == null) {
+            incompleteTopics.remove(topic);
+            return;
+        }
+        String reason = "topic '" + topic + "' is not ready: " + obstacle;
+        if (incompleteTopics.put(topic, reason) == null) {
+            LOG.warn("{}: {}", loop.id().name(), reason);
+        }
     }
 
     /**
@@ -167,8 +175,8 @@ public final class HealthMonitor {
                         : null);
     }
 
-    /** Returns why a topic cannot become ready for lack of room; null if it can. */
-    public @Nullable String lackOfRoomIn(String topic) {
+    /** Returns why a topic does not become ready by itself; null if nothing prevents that. */
+    public @Nullable String obstacleOf(String topic) {
         assert loop.isWithin();
         return incompleteTopics.get(topic);
     }

@@ -74,13 +74,13 @@ public final class ReadyGate {
     /**
      * Begins to follow a topic that the core has opened. When it is ready, {@code onReady} runs and the gate opens.
      *
-     * @param exceededLimits receives the limits that keep the topic from becoming ready; none when it is
+     * @param obstacles receives what keeps the topic from becoming ready; nothing when it is
      * @param admission is subscribed to when the entries have arrived, and completes within the loop
      */
-    public void start(Waits waits, Consumer<List<String>> exceededLimits, Mono<Void> admission, Runnable onReady) {
+    public void start(Waits waits, Consumer<List<String>> obstacles, Mono<Void> admission, Runnable onReady) {
         readiness.update(Flux.defer(() -> waits.follow(Goal.readiness(topic, isAwaited.get() ? 0 : ASK_ANYWAY_MILLIS)))
                 .doOnNext(progress ->
-                        exceededLimits.accept(progress.status() == WaitStatus.MET ? List.of() : progress.notes()))
+                        obstacles.accept(progress.status() == WaitStatus.MET ? List.of() : progress.notes()))
                 .any(progress -> progress.status() == WaitStatus.MET)
                 .flatMap(admission::thenReturn)
                 .subscribe(

@@ -2,6 +2,7 @@ package io.fluxgossip.node.journal;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.settings.NodeSettings;
 import io.fluxgossip.storage.Storage;
 import java.util.Map;
@@ -117,6 +118,14 @@ public final class OpenedJournal {
             contentByTopic.remove(topic);
             leftOnDisk.add(topic);
         }
+    }
+
+    /** Returns whether the disk holds entries of the application. Call it before the topics are taken over. */
+    public boolean hasEntries() {
+        return !leftOnDisk.isEmpty()
+                || contentByTopic.entrySet().stream()
+                        .anyMatch(topic -> !topic.getKey().equals(Rights.MODES)
+                                && topic.getValue().replica().entryCount() > 0);
     }
 
     /** Returns the topics that did not fit into the heap. */

@@ -2,35 +2,47 @@ package io.fluxgossip.node.settings;
 
 import io.fluxgossip.model.internal.Durations;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings by which {@link io.fluxgossip.node.join.Joining} decides that a starting node has found no cluster, and
  * begins one of its own. Users set them in the {@code NodeSpec}.
  *
- * @param within time to wait if more than half of the seeds are known not to be members of a cluster
- * @param unansweredWithin time to wait otherwise, when seeds do not answer; null for the default
+ * @param within time to wait if most seeds are known not to be members of a cluster; null for the default
+ * @param unansweredWithin time to wait otherwise; null if the application has not chosen one
  * @param expectedMembers number of nodes, including this one, that have to be connected. It replaces both time limits;
  *     0 disables this rule
  */
-public record JoinRules(Duration within, @Nullable Duration unansweredWithin, int expectedMembers) {
+public record JoinRules(@Nullable Duration within, @Nullable Duration unansweredWithin, int expectedMembers) {
 
-    public static final JoinRules DEFAULT = new JoinRules(Duration.ofSeconds(10), null, 0);
+    public static final JoinRules DEFAULT = new JoinRules(null, null, 0);
 
-    private static final Duration DEFAULT_UNANSWERED_WITHIN = Duration.ofMinutes(2);
+    private static final long DEFAULT_WITHIN_MILLIS = 10_000;
+
+    /** Time after which a node that has state goes on without its silent seeds. */
+    private static final long SILENCE_MILLIS = 120_000;
 
     public long withinMillis() {
-        return Durations.bounded(within).toMillis();
+        return within == null
+                ? DEFAULT_WITHIN_MILLIS
+                : Durations.bounded(within).toMillis();
     }
 
     /**
-     * Returns the time to wait when seeds do not answer: {@link #unansweredWithin} if it is set, otherwise {@link
-     * #within} if that differs from its default, and otherwise 2 minutes.
+     * Returns the time to wait when the seeds do not show whether a cluster exists; empty for no limit. An application
+     * that sets {@link #within} has chosen a limit too: that time if it is shorter than the default, and otherwise at
+     * least 2 minutes, so that a longer time never shortens the wait.
      */
-    public long unansweredMillis() {
+    public OptionalLong unansweredMillis(boolean hasState) {
         if (unansweredWithin != null) {
-            return Durations.bounded(unansweredWithin).toMillis();
+            return OptionalLong.of(Durations.bounded(unansweredWithin).toMillis());
         }
-        return within.equals(DEFAULT.within) ? DEFAULT_UNANSWERED_WITHIN.toMillis() : withinMillis();
+        if (withinMillis() < DEFAULT_WITHIN_MILLIS) {
+            return OptionalLong.of(withinMillis());
+        }
+        return hasState || within != null
+                ? OptionalLong.of(Math.max(SILENCE_MILLIS, withinMillis()))
+                : OptionalLong.empty();
     }
 }

@@ -74,6 +74,9 @@ public record NodeSettings(
      * either no seeds or no time to wait for them.
      */
     public boolean beginsClusterAtOnce() {
-        return !isObserver() && joinRules.expectedMembers() <= 1 && (!hasSeeds() || joinRules.withinMillis() <= 0);
+        if (isObserver() || joinRules.expectedMembers() > 1) {
+            return false;
+        }
+        return !hasSeeds() || (joinRules.expectedMembers() == 0 && joinRules.withinMillis() <= 0);
     }
 }

@@ -8,21 +8,19 @@ import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
-/** Reports writes that take a value from its owner, or refuses such an {@code update}. Safe for any thread. */
+/** Refuses an {@code update} that would take a value from its owner, and reports such a put. Safe for any thread. */
 public final class OwnershipGuard {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final NodeId self;
     private final String topic;
-    private final boolean isStrict;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
     private final AtomicBoolean hasWarnedOfTracked = new AtomicBoolean();
 
-    public OwnershipGuard(NodeId self, String topic, boolean isStrict) {
+    public OwnershipGuard(NodeId self, String topic) {
         this.self = self;
         this.topic = topic;
-        this.isStrict = isStrict;
     }
 
     void checkUpdateOf(@Nullable Entry held) {
@@ -32,12 +30,10 @@ public final class OwnershipGuard {
                 || held.origin().life().equals(self)) {
             return;
         }
-        if (isStrict) {
-            throw new IllegalStateException(describe(held) + ". Nothing was written (NodeSpec.strict)");
-        }
-        if (!hasWarned.getAndSet(true)) {
-            LOG.warn("{}: {}", self.name(), describe(held));
-        }
+        throw new IllegalStateException("an update in topic '" + topic + "' would take the ownership of a value from "
+                + held.origin().name()
+                + ", so that the value would not end with that node; nothing was written. Update it on its owner, or keep"
+                + " what any instance may change in a second topic, and join the views of both");
     }
 
     void warnOfTrackedValue() {
@@ -48,12 +44,5 @@ public final class OwnershipGuard {
                     self.name(),
                     topic);
         }
-    }
-
-    private String describe(Entry held) {
-        return "an update in topic '" + topic + "' takes the ownership of a value from "
-                + held.origin().name()
-                + ", so the value does not end with that node. Update it on its owner, or keep what any instance may"
-                + " change in a second topic, and join the views of both";
     }
 }

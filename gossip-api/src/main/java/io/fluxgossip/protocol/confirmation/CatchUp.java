@@ -101,7 +101,7 @@ abstract class CatchUp implements PeerState.Listener {
     abstract boolean isAdvancingAnyway(PeerState state);
 
     @Override
-    public final void onPeerState(NodeId id, PeerState state) {
+    public void onPeerState(NodeId id, PeerState state) {
         Peer peer = peers.computeIfAbsent(id, absent -> new Peer());
         if (isConclusive(state)
                 && peer.phase != Phase.DONE
@@ -177,9 +177,19 @@ abstract class CatchUp implements PeerState.Listener {
         return peers.containsKey(id);
     }
 
+    final void forget(NodeId id) {
+        peers.remove(id);
+        keys.forget(id::equals);
+    }
+
     final void setDone(NodeId id) {
         peers.computeIfAbsent(id, absent -> new Peer()).phase = Phase.DONE;
         progressMillis = wait.now();
+    }
+
+    /** Returns the peers that have been required or have answered, and are not done. Some may have failed since. */
+    final Stream<NodeId> unfinished() {
+        return peers.keySet().stream().filter(id -> !isDone(id));
     }
 
     final boolean isDone(NodeId id) {

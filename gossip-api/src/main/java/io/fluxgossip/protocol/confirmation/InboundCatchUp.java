@@ -14,6 +14,9 @@ final class InboundCatchUp extends CatchUp {
 
     private static final long RETRY_MILLIS_IN_TRANSFER = 15_000;
 
+    /** When {@link #askWhetherReady} may ask again; 0 until it has been called. */
+    private long askReadyMillis;
+
     InboundCatchUp(Wait wait, TopicWaits waits, QuorumMembers quorumMembers, WriteTransfer transfer, Poll keys) {
         super(wait, waits, quorumMembers, transfer, keys);
     }
@@ -24,6 +27,30 @@ final class InboundCatchUp extends CatchUp {
         if (mayAsk) {
             waits.awaitChange(wait.wake);
         }
+    }
+
+    /** Returns whether this node holds what a peer held when the topic was ready there. */
+    boolean hasStateOfReadyHolder(NodeId peer) {
+        PeerState state = stateOf(peer);
+        return isDone(peer) && topic.holders().holds(peer) && state != null && state.isPeerReady();
+    }
+
+    /** Asks peers once a second. One that has become ready may have fetched the state, so it is compared again. */
+    void askWhetherReady(List<NodeId> holders) {
+        if (wait.now() >= askReadyMillis) {
+            askReadyMillis = wait.now() + RETRY_MILLIS;
+            holders.forEach(holder -> transfer.compare(holder, topic));
+        }
+        wait.wakeAt(askReadyMillis);
+    }
+
+    @Override
+    public void onPeerState(NodeId peer, PeerState state) {
+        PeerState earlier = stateOf(peer);
+        if (askReadyMillis > 0 && state.isPeerReady() && earlier != null && !earlier.isPeerReady()) {
+            forget(peer);
+        }
+        super.onPeerState(peer, state);
     }
 
     /** A member that may only read can hold writes that no other has, but this node accepts none from it. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateSum the sum that came with the digest; null if none did
  * @param occupancy how much the peer holds, if it reports that it has refused entries
  * @param isDiverged whether the digests are equal and the entries are not
+ * @param isPeerReady whether the peer has answered, and has not said that it is still fetching
  */
 record PeerState(
         long askedMillis,
@@ -30,15 +31,17 @@ record PeerState(
         @Nullable Digest digest,
         @Nullable StateSum stateSum,
         @Nullable Occupancy occupancy,
-        boolean isDiverged) {
+        boolean isDiverged,
+        boolean isPeerReady) {
 
     /** Returns the state of the answering node for each topic that an exchange has compared completely. */
-    static Map<String, PeerState> byTopic(long askedMillis, List<DigestRequest> requests, Message.Answer answer) {
+    static Map<String, PeerState> byTopic(
+            long askedMillis, List<DigestRequest> requests, Message.Answer answer, boolean isPeerReady) {
         Map<String, PeerState> states = new LinkedHashMap<>();
         requests.stream()
                 .filter(DigestRequest::isOfAll)
-                .forEach(request ->
-                        states.put(request.topic(), new PeerState(askedMillis, request, null, null, null, false)));
+                .forEach(request -> states.put(
+                        request.topic(), new PeerState(askedMillis, request, null, null, null, false, isPeerReady)));
         answer.responses()
                 .forEach(
                         response -> states.computeIfPresent(response.topic(), (topic, equal) -> equal.after(response)));
@@ -48,10 +51,16 @@ record PeerState(
     private @Nullable PeerState after(DigestResponse response) {
         if (response instanceof DigestResponse.Differs differs) {
             return new PeerState(
-                    askedMillis, request, differs.digest(), new StateSum(differs.state()), differs.occupancy(), false);
+                    askedMillis,
+                    request,
+                    differs.digest(),
+                    new StateSum(differs.state()),
+                    differs.occupancy(),
+                    false,
+                    isPeerReady);
         }
         if (response instanceof DigestResponse.Diverged diverged) {
-            return new PeerState(askedMillis, request, Digest.EMPTY, null, diverged.occupancy(), true);
+            return new PeerState(askedMillis, request, Digest.EMPTY, null, diverged.occupancy(), true, isPeerReady);
         }
         return response instanceof DigestResponse.Equal ? this : null;
     }

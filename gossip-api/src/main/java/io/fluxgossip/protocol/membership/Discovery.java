@@ -139,7 +139,7 @@ public final class Discovery {
         return member.equals(reporter);
     }
 
-    boolean isNew() {
+    public boolean isNew() {
         return context.nowMillis() < newUntilMillis();
     }
 

@@ -31,19 +31,20 @@ class PeerStateTest {
             new DigestRequest.Compare(TOPIC, cores.coreA.replica(TOPIC).fingerprint(), true, AgreementView.NONE);
 
     private Map<String, PeerState> stateOf(DigestResponse... responses) {
-        return PeerState.byTopic(1, List.of(request), new Message.Answer(List.of(responses)));
+        return PeerState.byTopic(1, List.of(request), new Message.Answer(List.of(responses)), true);
     }
 
     @Test
     void differsResponseYieldsThePeersDigest() {
         Digest digest = Digest.of(cores.a, written);
         assertThat(stateOf(new DigestResponse.Differs(TOPIC, digest, 0)))
-                .containsExactly(Map.entry(TOPIC, new PeerState(1, request, digest, StateSum.WITHHELD, null, false)));
+                .containsExactly(
+                        Map.entry(TOPIC, new PeerState(1, request, digest, StateSum.WITHHELD, null, false, true)));
     }
 
     @Test
     void equalOrMissingResponseMeansPeerHoldsTheComparedState() {
-        Map<String, PeerState> same = Map.of(TOPIC, new PeerState(1, request, null, null, null, false));
+        Map<String, PeerState> same = Map.of(TOPIC, new PeerState(1, request, null, null, null, false, true));
         assertThat(stateOf()).isEqualTo(same);
         assertThat(stateOf(new DigestResponse.Equal(TOPIC, 1, AgreementView.NONE)))
                 .isEqualTo(same);
@@ -74,8 +75,8 @@ class PeerStateTest {
         Message.Exchange exchange = new Message.Exchange(List.of(request), Summary.NONE, PiggybackedUpdates.NONE);
         Message.Answer answer =
                 cores.coreB.answer(TwoCores.NOW, cores.a, exchange).answer();
-        assertThat(PeerState.byTopic(1, List.of(request), answer))
+        assertThat(PeerState.byTopic(1, List.of(request), answer, true))
                 .containsExactly(
-                        Map.entry(TOPIC, new PeerState(1, request, Digest.EMPTY, StateSum.of(0), null, false)));
+                        Map.entry(TOPIC, new PeerState(1, request, Digest.EMPTY, StateSum.of(0), null, false, true)));
     }
 }

@@ -27,6 +27,7 @@ final class AnswerFormat {
     private static final int TOPICS = 6 << Tags.SHIFT | Tags.LENGTH;
 
     private static final int NOT_OPEN = 7 << Tags.SHIFT | Tags.LENGTH;
+    private static final int FETCHING = 8 << Tags.SHIFT | Tags.VARINT;
 
     private AnswerFormat() {}
 
@@ -45,6 +46,7 @@ final class AnswerFormat {
         for (String topic : answer.notOpen()) {
             out.text(NOT_OPEN, topic);
         }
+        out.flag(FETCHING, answer.isFetching());
     }
 
     static Answer read(FieldReader in) {
@@ -55,6 +57,7 @@ final class AnswerFormat {
         List<Long> parts = List.of();
         TopicList topics = null;
         List<String> notOpen = new ArrayList<>();
+        boolean isFetching = false;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case RESPONSES -> responses.add(in.nested(DigestResponseFormat::read));
@@ -64,6 +67,7 @@ final class AnswerFormat {
                 case PARTS -> parts = PackedNumbers.readWords("parts of a summary", in);
                 case TOPICS -> topics = in.nested(TopicListFormat::read);
                 case NOT_OPEN -> notOpen.add(in.topic());
+                case FETCHING -> isFetching = in.flag();
                 default -> in.skip(tag);
             }
         }
@@ -74,6 +78,7 @@ final class AnswerFormat {
                 memberUpdates == null ? PiggybackedUpdates.NONE : memberUpdates,
                 clockMillis,
                 topics,
-                notOpen);
+                notOpen,
+                isFetching);
     }
 }

@@ -81,7 +81,7 @@ class SettingsPageTest {
         Map<String, Object> defaults = Map.ofEntries(
                 Map.entry("bind", socket.bind()),
                 Map.entry("joinWithin", text(JoinRules.DEFAULT.within())),
-                Map.entry("node.joinUnansweredWithin", text(Duration.ofMillis(JoinRules.DEFAULT.unansweredMillis()))),
+                Map.entry("node.joinUnansweredWithin", text(JoinRules.DEFAULT.unansweredWithin())),
                 Map.entry("node.detection", text(node.detection().interval())),
                 Map.entry("node.maxLinks", node.maxLinks()),
                 Map.entry("node.maxClockAhead", text(node.maxClockAhead())),

@@ -90,7 +90,8 @@ enum Kind {
                                                 ? null
                                                 : any.list(
                                                         () -> new TopicList.Failure(any.memberState(), any.number())))),
-                        any.list(any::topic)));
+                        any.list(any::topic),
+                        any.flag()));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
             case ANNOUNCE ->

@@ -1,0 +1,224 @@
+package io.fluxgossip.lifecycle;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
+import io.fluxgossip.fixtures.LogLines;
+import io.fluxgossip.model.Address;
+import io.fluxgossip.simulation.ClusterHooks;
+import io.fluxgossip.testing.MemoryStorage;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each start of the manual ends, or its log names the setting that ends it. No start is ready without the state. */
+class StartsTest {
+
+    private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
+    private static final String WAY_OUT = "fluxgossip.join-unanswered-timeout";
+
+    /** Its node n1 takes no part unless it is named as a seed, and opens no topic. */
+    private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
+
+    private final LogLines log = new LogLines();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+        log.close();
+    }
+
+    private static UnaryOperator<NodeSpec> seeds(String... names) {
+        return node -> node.seeds(
+                Seeds.fixed(Stream.of(names).map(name -> new Address(name, 1)).toArray(Address[]::new)));
+    }
+
+    private GossipNode start(String name, UnaryOperator<NodeSpec> settings) {
+        GossipNode node = cluster.add(name, settings);
+        node.topic(FLAGS);
+        return node;
+    }
+
+    private void losePower(String name) {
+        Access.parts(cluster, ClusterHooks.class).losePower(name);
+    }
+
+    /** Adds a machine that has lost power, or whose name does not resolve yet. */
+    private void addSilentMachine(String name) {
+        cluster.add(name, node -> node.seeds(Seeds.none()));
+        losePower(name);
+    }
+
+    private boolean isReadyWithin(Duration time, GossipNode... nodes) {
+        List<CompletableFuture<Void>> ready =
+                Stream.of(nodes).map(node -> node.ready().toFuture()).toList();
+        cluster.advance(time);
+        return ready.stream().allMatch(each -> each.isDone() && !each.isCompletedExceptionally());
+    }
+
+    private void assertWaitsAndNames(GossipNode node, String words) {
+        assertThat(isReadyWithin(ofHours(1), node)).isFalse();
+        assertThat(node.currentHealth().reasons()).anyMatch(reason -> reason.contains(words));
+        assertThat(log.warnings()).anyMatch(line -> line.startsWith(node.id().name()) && line.contains(words));
+    }
+
+    private void startHolder(String name, UnaryOperator<NodeSpec> settings) {
+        start(name, settings).topic(FLAGS).put("sale", "on").block();
+        cluster.advance(ofSeconds(20));
+    }
+
+    @Test
+    void firstDeploymentWhoseInstancesStartTogetherIsReadyAfterSeconds() {
+        UnaryOperator<NodeSpec> all = seeds("a", "b", "c");
+
+        assertThat(isReadyWithin(ofSeconds(3), start("a", all), start("b", all), start("c", all)))
+                .isTrue();
+    }
+
+    @Test
+    void scaleFromZeroIsReadyAtOnceSinceTheLookupListsOnlyTheNewInstance() {
+        assertThat(isReadyWithin(ofSeconds(1), start("a", seeds("a")))).isTrue();
+    }
+
+    @Test
+    void orderedStatefulSetWithALookupStartsPodByPod() {
+        assertThat(isReadyWithin(ofSeconds(1), start("shop-0", seeds("shop-0"))))
+                .isTrue();
+        assertThat(isReadyWithin(ofSeconds(1), start("shop-1", seeds("shop-0", "shop-1"))))
+                .isTrue();
+    }
+
+    @Test
+    void orderedStatefulSetThatListsPodsWhichDoNotExistYetNamesTheWayOut() {
+        addSilentMachine("shop-1");
+
+        assertWaitsAndNames(start("shop-0", seeds("shop-0", "shop-1")), WAY_OUT);
+        cluster.crash("shop-0");
+        GossipNode again = cluster.restart(
+                "shop-0", node -> seeds("shop-0", "shop-1").apply(node).joinUnansweredWithin(ofSeconds(10)));
+        again.topic(FLAGS);
+        assertThat(isReadyWithin(ofSeconds(11), again)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 600})
+    void composeIsReadyWhenItsSecondServiceHasStarted(int laterSeconds) {
+        addSilentMachine("b");
+        GossipNode a = start("a", seeds("a", "b"));
+        cluster.advance(ofSeconds(laterSeconds));
+        GossipNode b = cluster.restart("b", seeds("a", "b"));
+        b.topic(FLAGS);
+
+        assertThat(isReadyWithin(ofSeconds(3), a, b)).isTrue();
+    }
+
+    @Test
+    void oneOfTwoMachinesBeginsIfNothingListensOnTheOther() {
+        assertThat(isReadyWithin(ofSeconds(11), start("a", seeds("a", "b")))).isTrue();
+    }
+
+    @Test
+    void oneOfTwoMachinesWithoutAStoreWaitsAfterAPowerFailure() {
+        addSilentMachine("b");
+
+        assertWaitsAndNames(start("a", seeds("a", "b")), WAY_OUT);
+    }
+
+    @Test
+    void oneOfTwoMachinesWithAStoreGoesOnTwoMinutesAfterAPowerFailure() {
+        MemoryStorage disks = new MemoryStorage(1);
+        UnaryOperator<NodeSpec> settings = node -> seeds("a", "b").apply(node).storage(disks);
+        cluster.add("b", settings).topic(FLAGS.durable());
+        cluster.add("a", settings).topic(FLAGS.durable()).put("sale", "on").subscribe();
+        cluster.advance(ofMinutes(1));
+        Stream.of("a", "b").forEach(this::losePower);
+
+        GossipNode a = cluster.restart("a", settings);
+        Topic<String, String> flags = a.topic(FLAGS.durable());
+
+        assertThat(isReadyWithin(ofSeconds(110), a)).isFalse();
+        assertThat(log.warnings()).anyMatch(line -> line.contains("begins a cluster when it has waited 120 s"));
+        assertThat(isReadyWithin(ofSeconds(15), a)).isTrue();
+        assertThat(flags.get("sale")).isEqualTo("on");
+    }
+
+    @Test
+    void nodeWhoseSeedsAreAllClosedWaitsSinceThePortMayBeWrong() {
+        assertWaitsAndNames(start("a", seeds("closed-1", "closed-2")), "as one of its seeds");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "9, 9", "10, 120", "11, 120", "300, 300"})
+    void longerJoinWithinNeverShortensTheWaitForSilentSeeds(int withinSeconds, int waitSeconds) {
+        addSilentMachine("b");
+        GossipNode a = start("a", node -> seeds("a", "b").apply(node).joinWithin(ofSeconds(withinSeconds)));
+
+        assertThat(isReadyWithin(ofSeconds(waitSeconds).minusMillis(100), a)).isFalse();
+        assertThat(isReadyWithin(ofSeconds(1), a)).isTrue();
+    }
+
+    @Test
+    void oneExpectedMemberAsksItsSeedsFirst() {
+        startHolder("old", seeds("old"));
+        cluster.latency(Duration.ofMillis(300));
+        Topic<String, String> flags = start(
+                        "a", node -> seeds("a", "old").apply(node).expectedMembers(1))
+                .topic(FLAGS);
+
+        assertThat(flags.putIfAbsent("sale", "off").block()).isEqualTo("on");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void topicWaitsWhileItsOnlyHolderIsOutOfReach(int newNodes) {
+        startHolder("old", seeds("n1"));
+        List<String> names = List.of("a", "b").subList(0, newNodes);
+        names.forEach(name -> start(name, seeds("n1")));
+        cluster.cutSilently(names, List.of("old"));
+        GossipNode a = cluster.node("a");
+
+        assertWaitsAndNames(a, "topic 'flags' is not ready: only members that this node does not reach");
+        cluster.heal();
+        assertThat(isReadyWithin(ofSeconds(60), a)).isTrue();
+        assertThat(a.topic(FLAGS).get("sale")).isEqualTo("on");
+        assertThat(a.currentHealth().state()).isEqualTo(Health.State.UP);
+    }
+
+    @Test
+    void topicIsReadyWhenItsOnlyHolderHasFailed() {
+        startHolder("old", seeds("n1"));
+        GossipNode a = start("a", seeds("n1"));
+        losePower("old");
+
+        assertThat(isReadyWithin(ofSeconds(40), a)).isTrue();
+    }
+
+    @Test
+    void topicIsReadyWithTheStateOfOneReadyHolderAlthoughAnotherIsOutOfReach() {
+        startHolder("near", seeds("n1"));
+        startHolder("far", seeds("n1"));
+        GossipNode a = start("a", seeds("n1"));
+        cluster.cutSilently(List.of("a"), List.of("far"));
+
+        assertThat(isReadyWithin(ofSeconds(12), a)).isTrue();
+        assertThat(a.topic(FLAGS).get("sale")).isEqualTo("on");
+    }
+}

@@ -1,0 +1,14 @@
+package io.fluxgossip.storm;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** With default settings, no instance is ready without the state, so a rollout loses no value. */
+@Tag("storm")
+class RolloutStormTest {
+
+    @Test
+    void rolloutsBehindFaultsLoseNoValueAndEndWhenTheFaultDoes() {
+        StormSeeds.each("storm of rollouts", SampleSize.of(300, 3_000), new RolloutStorm());
+    }
+}
