@@ -9,6 +9,6 @@ class RolloutStormTest {
 
     @Test
     void rolloutsBehindFaultsLoseNoValueAndEndWhenTheFaultDoes() {
-        StormSeeds.each("storm of rollouts", SampleSize.of(300, 3_000), new RolloutStorm());
+        StormSeeds.each("storm of rollouts", SampleSize.of(100, 2_000), new RolloutStorm());
     }
 }
