@@ -46,7 +46,7 @@ class WriteData {
     }
 
     private static GossipNode start(Path directory, String name, Seeds seeds) {
-        GossipNode node = RSocketGossip.node("released")
+        GossipNode node = RSocketGossip.cluster("released")
                 .name(name)
                 .seeds(seeds)
                 .node(spec -> spec.storage(MvStorage.in(directory)))

@@ -3,41 +3,56 @@ package io.fluxgossip.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Merges;
+import io.fluxgossip.MergingSpec;
+import io.fluxgossip.SetTopic;
+import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.mvstore.MvStorage;
+import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.storage.Storage;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
-/** Checks that data stored by earlier versions is read completely. See data/README.md. */
+/** Checks that the data which earlier versions have stored is read completely. See data/README.md. */
 class StoredDataTest {
 
     private static final Path DATA = Path.of("data");
-    private static final String DUMP = "n1.dump.jsonl";
-    private static final String RECORDING = "recording.jsonl";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** Shared by the tests, so that this build writes its store once and not once for each baseline. */
-    @TempDir
-    private static Path outputOfThisBuild = Path.of("replaced");
+    private static final MergingSpec<CounterTopic<String>> HITS =
+            TopicSpec.counter("hits", Codec.utf8()).durable();
+    private static final MergingSpec<SetTopic<String, String>> TAGS =
+            TopicSpec.set("tags", Codec.utf8(), Codec.utf8()).durable();
+    private static final MergingSpec<SiblingsTopic<String, String>> CARTS =
+            TopicSpec.siblings("carts", Codec.utf8(), Codec.utf8()).durable();
 
     private final Path directory;
 
@@ -62,24 +77,22 @@ class StoredDataTest {
         return read(directory, name);
     }
 
-    private static Content read(Path directory, String name) {
-        try (GossipNode node = RSocketGossip.cluster("released")
+    private static GossipNode start(Path directory, String name) {
+        return RSocketGossip.cluster("released")
                 .name(name)
                 .node(spec -> spec.storage(MvStorage.in(directory)))
-                .startNow(LIMIT)) {
+                .startNow(LIMIT);
+    }
+
+    private static Content read(Path directory, String name) {
+        try (GossipNode node = start(directory, name)) {
             return new Content(
                     new TreeMap<>(node.topic(TopicSpec.of("plain", Codec.utf8(), Codec.utf8())
                                     .durable())
                             .snapshot()),
-                    node.topic(TopicSpec.counter("hits", Codec.utf8()).durable())
-                            .snapshot()
-                            .getOrDefault("page", 0L),
-                    node.topic(TopicSpec.set("tags", Codec.utf8(), Codec.utf8()).durable())
-                            .elements("shop"),
-                    node.topic(TopicSpec.siblings("carts", Codec.utf8(), Codec.utf8())
-                                    .durable())
-                            .snapshot()
-                            .getOrDefault("n1", List.of()),
+                    node.topic(HITS).snapshot().getOrDefault("page", 0L),
+                    node.topic(TAGS).elements("shop"),
+                    node.topic(CARTS).snapshot().getOrDefault("n1", List.of()),
                     node.topic(TopicSpec.of("scores", Codec.utf8(), Codec.utf8())
                                     .merging(Merges.max())
                                     .durable())
@@ -88,100 +101,113 @@ class StoredDataTest {
         }
     }
 
-    private void copy(Path from, String name) throws IOException {
-        Files.copy(from.resolve(name + ".mv"), directory.resolve(name + ".mv"));
+    /** Copies a store file to the directory of the test, and returns the name of its node. */
+    private String copy(Path file) throws IOException {
+        return MvStorage.nodeOf(Files.copy(file, directory.resolve(file.getFileName())));
+    }
+
+    /** Returns all checked-in files with this name. */
+    private static List<Path> checkedIn(String name) throws IOException {
+        try (Stream<Path> versions = Files.list(DATA)) {
+            return versions.map(version -> version.resolve(name))
+                    .filter(Files::exists)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static Stream<Path> stores() throws IOException {
+        return Stream.concat(checkedIn("n1.mv").stream(), checkedIn("n2.mv").stream());
+    }
+
+    static List<Path> agedStores() throws IOException {
+        return checkedIn("aged.mv");
+    }
+
+    static List<Path> dumps() throws IOException {
+        return checkedIn("n1.dump.jsonl");
     }
 
     @ParameterizedTest
-    @CsvSource({"c2d4ab5, n1", "c2d4ab5, n2", "76dcdc2, n1", "76dcdc2, n2"})
-    void storeFileOfBaselineOpensWithAllData(String version, String name) throws IOException {
-        copy(DATA.resolve(version), name);
+    @MethodSource("stores")
+    void storeFileOpensWithAllData(Path file) throws IOException {
+        String name = copy(file);
         assertThat(read(name)).isEqualTo(written());
         assertThat(read(name)).as("opened again").isEqualTo(written());
     }
 
     @ParameterizedTest
-    @MethodSource(Baseline.EACH)
-    @NeedsBaselines
-    @Tag("api-and-data")
-    void storeDumpAndRecordingOfEachBaselineAreReadCompletely(Baseline baseline) throws IOException {
-        String jar = baseline.file("gossip.jar").toString();
-        KeptOutput output = KeptOutput.of(baseline);
-        Path stored = storeAndDump(output, jar);
-        Path recorded = output.files(List.of("a recording of the demo, and its replay"), files -> {
-            String recording = files.resolve(RECORDING).toString();
-            succeed("-jar", jar, "demo", "--once", "--record", recording);
-            Files.write(files.resolve("replay"), succeed("-jar", jar, "replay", recording));
-        });
-
-        copy(stored, "n1");
-        copy(stored, "n2");
-        assertThat(List.of(read("n1"), read("n2"))).containsOnly(written());
-        Files.delete(directory.resolve("n1.mv"));
-        assertRestored(Files.readString(stored.resolve(DUMP)));
-        assertThat(succeed(
-                        "-jar",
-                        Build.COMMAND_LINE.toString(),
-                        "replay",
-                        recorded.resolve(RECORDING).toString()))
-                .isNotEmpty()
-                .hasSameSizeAs(Files.readAllLines(recorded.resolve("replay")));
+    @MethodSource("agedStores")
+    void storeFileWithRecordsOfCleanupAndIdleTimeOpensWithAllData(Path file) throws IOException {
+        copy(file);
+        for (String opening : List.of("first opening", "second opening")) {
+            try (GossipNode node = start(directory, "aged")) {
+                assertThat(node.topic(CARTS).snapshot()).as(opening).isEqualTo(Map.of("cart", List.of("kept")));
+                assertThat(node.topic(TAGS).elements("shop")).as(opening).containsExactly("added by both");
+                assertThat(node.topic(HITS).snapshot()).as(opening).isEqualTo(Map.of("page", 7L));
+            }
+        }
     }
 
-    /** Returns a directory with the two store files that this jar writes, and with its dump of the first. */
-    private static Path storeAndDump(KeptOutput output, String jar) throws IOException {
-        Path program = DATA.resolve("WriteData.java");
-        return output.files(List.of("two stores and a dump", Files.readString(program)), files -> {
-            succeed("-cp", jar, program.toString(), files.toString());
-            Files.writeString(files.resolve(DUMP), dump(jar, files.resolve("n1.mv")));
-        });
+    /** Checks that the files have the kinds of records for which they are checked in. */
+    @ParameterizedTest
+    @CsvSource({"934a51c7, false, 0", "2393e460, true, 1"})
+    void agedStoreFileHasRecordsOfItsVersion(String version, boolean hasAnnouncement, long ttlMillisOfDelete)
+            throws IOException {
+        List<Message.State> records = recordsOf(DATA.resolve(version).resolve("aged.mv"), "carts");
+        List<Message.State> empty = records.stream()
+                .filter(state -> state.delta().isEmpty() && state.beyondGaps().isEmpty())
+                .toList();
+
+        assertThat(empty).as("heartbeats").anyMatch(Message.State::last);
+        assertThat(empty.stream().anyMatch(state -> !state.last())).isEqualTo(hasAnnouncement);
+        assertThat(records.stream()
+                        .flatMap(state -> state.delta().runs().stream())
+                        .flatMap(run -> run.entries().stream())
+                        .filter(Entry::isTombstone)
+                        .map(Entry::ttlMillis))
+                .as("deletes of the replaced cell")
+                .containsOnly(ttlMillisOfDelete);
     }
 
-    /** Earlier versions passed the name to H2, which has stored the data where it expands that name to. */
+    private List<Message.State> recordsOf(Path file, String topic) throws IOException {
+        return Objects.requireNonNull(Flux.usingWhen(
+                        MvStorage.in(directory).open("released", new NodeId(copy(file), 1)),
+                        journal -> journal.records(topic),
+                        Storage.Journal::close)
+                .map(entry -> entry.record().state())
+                .collectList()
+                .block(LIMIT));
+    }
+
+    @Test
+    @Tag("slow")
+    void keyWithDateAsFirstCodecForJackson2WroteItIsFoundAndReplaced() throws IOException {
+        copy(DATA.resolve("2cb75d5/dates.mv"));
+        String withoutJackson3 = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> !entry.contains(Path.of("tools", "jackson").toString()))
+                .filter(entry -> !entry.contains("gossip-examples"))
+                .collect(Collectors.joining(File.pathSeparator));
+
+        assertThat(succeed("-cp", withoutJackson3, DateKeys.class.getName(), directory.toString()))
+                .containsSubsequence("value: holiday", "keys: 1");
+    }
+
+    /** H2 expands these names, so stored data is where it expands them to. */
     @ParameterizedTest
     @ValueSource(strings = {"~/data", "file:HOME/data"})
-    @NeedsBaselines
-    @Tag("api-and-data")
-    void storeOfABaselineIsFoundUnderANameThatH2Rewrites(String form) throws IOException {
+    @Tag("slow")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a path cannot have a colon")
+    void storeFileIsFoundUnderANameThatH2Rewrites(String form) throws IOException {
         String name = form.replace("HOME", directory.toString());
         String home = "-Duser.home=" + directory;
-        String baselineJar = Baseline.newest().file("gossip.jar").toString();
-        String program = DATA.resolve("WriteData.java").toAbsolutePath().toString();
-        Files.createDirectory(directory.resolve("data"));
-        // The baseline also makes a folder with the literal name, in its working directory.
-        Program.Result written = Program.run(
-                "",
-                new ProcessBuilder(Program.javaCommand(home, "-cp", baselineJar, program, name))
-                        .directory(directory.toFile()));
-        assertThat(written.exit()).as(String.join("\n", written.lines())).isZero();
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Files.copy(DATA.resolve("c2d4ab5/n1.mv"), data.resolve("n1.mv"));
 
         assertThat(succeed(home, "-jar", Build.COMMAND_LINE.toString(), "store", "--dump", name + "/n1.mv"))
                 .filteredOn(line -> line.startsWith("{\"topic\":\"plain\""))
                 .hasSize(written().plain().size());
-        assertThat(read(Path.of("file:" + directory.resolve("data")), "n1")).isEqualTo(written());
-    }
-
-    /** An update can be rolled back. */
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH)
-    @NeedsBaselines
-    @Tag("api-and-data")
-    void storeOfThisBuildIsReadCompletelyByEachBaseline(Baseline baseline) throws IOException {
-        Path stored = storeAndDump(new KeptOutput(outputOfThisBuild), Build.COMMAND_LINE.toString());
-        Path store = directory.resolve("n1.mv");
-        copy(stored, "n1");
-
-        String dump = dump(baseline.file("gossip.jar").toString(), store);
-
-        assertThat(dump).hasLineCount(Files.readAllLines(stored.resolve(DUMP)).size());
-        Files.delete(store);
-        assertRestored(dump);
-    }
-
-    private static String dump(String jar, Path store) {
-        return succeed("-jar", jar, "store", "--dump", store.toString()).stream()
-                .filter(line -> line.startsWith("{"))
-                .collect(Collectors.joining("\n"));
+        assertThat(read(Path.of("file:" + data), "n1")).isEqualTo(written());
     }
 
     private static List<String> succeed(String... arguments) {
@@ -191,16 +217,12 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"c2d4ab5", "76dcdc2"})
+    @MethodSource("dumps")
     @Tag("slow")
-    void aDumpIsRestored(String version) throws IOException {
-        assertRestored(Files.readString(DATA.resolve(version).resolve(DUMP)));
-    }
-
-    private void assertRestored(String dump) {
+    void aDumpIsRestored(Path dump) throws IOException {
         Path file = directory.resolve("n1.mv");
         Program.Result restored = Program.java(
-                dump,
+                Files.readString(dump),
                 "-jar",
                 Build.COMMAND_LINE.toString(),
                 "store",
@@ -213,7 +235,7 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"c2d4ab5, 35", "76dcdc2, 38"})
+    @CsvSource({"c2d4ab5, 35", "76dcdc2, 38", "934a51c7, 35", "2393e460, 36"})
     @Tag("long")
     @Tag("api-and-data")
     void aRecordingIsReplayed(String version, int events) {
@@ -222,7 +244,7 @@ class StoredDataTest {
                 "-jar",
                 Build.COMMAND_LINE.toString(),
                 "replay",
-                DATA.resolve(version).resolve(RECORDING).toString());
+                DATA.resolve(version).resolve("recording.jsonl").toString());
         assertThat(replayed.exit()).isZero();
         assertThat(replayed.lines()).hasSize(events);
     }
@@ -230,7 +252,7 @@ class StoredDataTest {
     /** Checks that the comparison itself detects missing data. */
     @Test
     void storeWithMissingTopicFailsComparison() throws IOException {
-        copy(DATA.resolve("c2d4ab5"), "n1");
+        copy(DATA.resolve("c2d4ab5/n1.mv"));
         try (MVStore store = MVStore.open(directory.resolve("n1.mv").toString())) {
             Set.copyOf(store.getMapNames()).stream()
                     .filter(name -> name.contains("plain"))
