@@ -67,18 +67,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      # With the whole history: the compatibility tests build the baselines from it.
+      # With the whole history: the compatibility tests build the release from it, and read its guide.
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      # Each stage has a cache of its own, since only the first job can save under a key. After a new baseline, the
-      # stage starts from its previous cache, and builds only that baseline.
-      - uses: actions/cache@v5
-        with:
-          path: ~/.cache/flux-gossip
-          key: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-${{ hashFiles('compatibility/baselines.txt') }}
-          restore-keys: baselines-${{ hashFiles('.ci/baseline') }}-${{ matrix.stage }}-
-      - run: mkdir -p ~/.cache/flux-gossip
       # The consumers run on each of them; the last one builds.
       - uses: actions/setup-java@v5
         with:

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs programs of this build and of a baseline. */
+/** Runs programs of this build and of the release. */
 final class Program {
 
     /** The programs end before the optimizing compiler pays off. */

@@ -18,10 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of a baseline are replaced by those of this build one after the other, and back, while all write. */
+/** Nodes of the release are replaced by those of this build one after the other, and back, while all write. */
 class RollingUpgradeTest {
 
     private static final int NODES = Boolean.getBoolean("gossip.thorough") ? 5 : 3;
@@ -133,12 +131,11 @@ class RollingUpgradeTest {
     }
 
     /** {@code -Dgossip.upgrades=20} repeats it. */
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
-    @NeedsBaselines
+    @Test
+    @NeedsRelease
     @Tag("mixed")
-    void nothingIsLostWhenNodesAreReplacedOneByOneAndBack(Baseline baseline) throws Exception {
-        Path released = baseline.file("gossip.jar");
+    void nothingIsLostWhenNodesAreReplacedOneByOneAndBack() throws Exception {
+        Path released = Release.commandLine();
         for (int upgrade = 0; upgrade < Integer.getInteger("gossip.upgrades", 1); upgrade++) {
             startCluster(released);
             for (int i = 0; i < NODES; i++) {

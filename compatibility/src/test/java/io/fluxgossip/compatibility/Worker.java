@@ -23,11 +23,10 @@ import reactor.core.publisher.Flux;
 import reactor.util.function.Tuple2;
 
 /**
- * A node that writes continuously, in its own JVM with one version of the library. It uses only API that the baselines
- * have. Arguments: name, port, milliseconds between two writes, seeds. It reads one command per line from standard
+ * A node that writes continuously, in its own JVM with one version of the library. It uses only API that the release
+ * has. Arguments: name, port, milliseconds between two writes, seeds. It reads one command per line from standard
  * input.
  */
-@SuppressWarnings("deprecation") // also runs with baselines, which lack the newer methods
 final class Worker {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -41,7 +40,7 @@ final class Worker {
 
     public static void main(String... args) throws IOException {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        GossipNode node = RSocketGossip.node("upgrade")
+        GossipNode node = RSocketGossip.cluster("upgrade")
                 .name(args[0])
                 .bind("127.0.0.1", Integer.parseInt(args[1]))
                 .seeds(Seeds.fixed(args[3].split(",", -1)))

@@ -1,4 +1,4 @@
-/** Tests of the built jars, alone and against the baselines. */
+/** Tests of the built jars, alone and against the release. */
 @NullMarked
 package io.fluxgossip.compatibility;
 

@@ -25,12 +25,9 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 /**
  * A random run that checks each confirmation and each converged state against the values that the other nodes show at
  * that moment. It draws topics that are open on some members only, hot keys behind backlogs, loss, partitions, crashes,
- * a pair that cannot connect, quiet hours, and in half of the runs nodes of the baselines. Half of the runs have 1 to 3
+ * a pair that cannot connect, quiet hours, and in half of the runs nodes of the release. Half of the runs have 1 to 3
  * nodes. Half are <i>crowded</i>: all nodes subscribe, and have so few connections that relays are congested and
  * inquiries are shared. In <i>tight</i> runs the topic fills up, so that members drop the values of absent owners.
- *
- * <p>A node of the first two baselines has a weaker promise: it may lack a write that was superseded, or whose writer
- * is gone. A subscriber cannot distinguish a writer that has failed in its view from one that has ended.
  */
 final class ConvergedStorm {
 
@@ -48,10 +45,11 @@ final class ConvergedStorm {
 
     private final long seed;
     private final SplittableRandom random;
-    private final List<VersionLoader> baselines;
+    private final VersionLoader release;
     private final VersionLoader today;
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final VirtualWire wire;
+    private final boolean isMixed;
     private final boolean isSync;
     private final boolean isCrowded;
     private final boolean isTight;
@@ -74,16 +72,14 @@ final class ConvergedStorm {
     private static final class Node {
         private final String name;
         private final TopicNode topicNode;
-        private final boolean isBaseline;
         private final boolean usesTopic;
 
         /** The tick since which the topic has been open; the highest number while it is not. */
         private long openedAt = Long.MAX_VALUE;
 
-        Node(String name, TopicNode holder, boolean isBaseline, boolean usesTopic) {
+        Node(String name, TopicNode holder, boolean usesTopic) {
             this.name = name;
             this.topicNode = holder;
-            this.isBaseline = isBaseline;
             this.usesTopic = usesTopic;
         }
     }
@@ -105,19 +101,19 @@ final class ConvergedStorm {
         }
     }
 
-    ConvergedStorm(long seed, List<VersionLoader> baselines, VersionLoader today) {
+    ConvergedStorm(long seed, VersionLoader release, VersionLoader today) {
         this.seed = seed;
+        this.release = release;
         this.today = today;
         random = new SplittableRandom(seed);
-        this.baselines = !baselines.isEmpty() && random.nextBoolean() ? baselines : List.of();
+        isMixed = random.nextBoolean();
         time.advanceTimeTo(START.plus(Duration.ofDays(seed)));
         wire = new VirtualWire(time, random.split());
         isSync = random.nextBoolean();
         isCrowded = random.nextBoolean();
-        isTight = this.baselines.isEmpty()
-                && random.nextBoolean(); // The baselines confirm values that they have dropped.
+        isTight = random.nextBoolean();
         size = random.nextBoolean() ? 1 + random.nextInt(3) : 4 + random.nextInt(4);
-        maxLinks = !isCrowded ? 16 : this.baselines.isEmpty() ? 1 + random.nextInt(3) : 3;
+        maxLinks = isCrowded ? 1 + random.nextInt(3) : 16;
     }
 
     /** Runs the storm, and returns the first violation or an empty list. */
@@ -128,7 +124,7 @@ final class ConvergedStorm {
             start("n" + i, isOnAll || i % 2 == 0);
         }
         time.advanceTimeBy(ofSeconds(3));
-        if (baselines.isEmpty() && open().size() > 2 && random.nextInt(isCrowded ? 2 : 4) == 0) {
+        if (open().size() > 2 && random.nextInt(isCrowded ? 2 : 4) == 0) {
             wire.block("n0", "n2");
         }
         for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
@@ -144,8 +140,7 @@ final class ConvergedStorm {
     }
 
     private void fail(String what) {
-        violations.add(
-                "seed " + seed + (isSync ? ", sync" : ", async") + (baselines.isEmpty() ? ": " : ", mixed: ") + what);
+        violations.add("seed " + seed + (isSync ? ", sync" : ", async") + (isMixed ? ", mixed: " : ": ") + what);
     }
 
     private <T> T any(List<T> some) {
@@ -158,12 +153,11 @@ final class ConvergedStorm {
 
     /** The first node always runs this build. */
     private void start(String name, boolean usesTopic) {
-        VersionLoader version =
-                !baselines.isEmpty() && !name.equals("n0") && random.nextBoolean() ? any(baselines) : today;
+        VersionLoader version = isMixed && !name.equals("n0") && random.nextBoolean() ? release : today;
         List<String> seeds =
                 nodes.keySet().stream().filter(other -> !other.equals(name)).toList();
         TopicNode holder = version.startTopicNode(name, seeds, wire, time, random.nextLong(), isSync, maxLinks);
-        Node node = new Node(name, holder, !version.confirmsKeys(), usesTopic);
+        Node node = new Node(name, holder, usesTopic);
         nodes.put(name, node);
         openTopic(node);
     }
@@ -232,7 +226,7 @@ final class ConvergedStorm {
         endTopic(node);
         nodes.remove(node.name);
         wire.kill(node.name);
-        wire.unblock(node.name); // a new node of a baseline becomes a member of another only by connecting to it
+        wire.unblock(node.name);
         node.topicNode.stop();
         time.advanceTimeBy(ofMillis(100 + random.nextInt(3_000)));
         start(node.name, node.usesTopic);
@@ -315,14 +309,10 @@ final class ConvergedStorm {
         return shown != null && shown.isAtLeast(write);
     }
 
-    private boolean isOutsideWeakerPromise(Node node, Write write) {
-        return node.isBaseline && (!write.equals(newest.get(write.key())) || write.writer().openedAt > write.tick());
-    }
-
     private List<Write> lackedBy(Node node, List<Write> some, long sinceMillis) {
         Map<String, String> values = node.topicNode.values();
         return some.stream()
-                .filter(write -> !shows(values, write) && !isOutsideWeakerPromise(node, write))
+                .filter(write -> !shows(values, write))
                 .filter(write -> !mayHaveLostOwner(node, write, sinceMillis))
                 .toList();
     }
@@ -340,7 +330,7 @@ final class ConvergedStorm {
     private void confirm(Write write) {
         long askedMillis = now();
         long askedTick = ++tick;
-        if (!write.writer().isBaseline && !write.isRefused()) {
+        if (!write.isRefused()) {
             write.writer().topicNode.whenHeld(write.timestamp(), any(ACKS), names -> {
                 for (Node node : open()) {
                     if (names.contains(node.name)
@@ -355,9 +345,7 @@ final class ConvergedStorm {
     }
 
     private void subscribe(Node node, String ack) {
-        if (!node.isBaseline) {
-            subscribers.add(new Subscriber(node, ack));
-        }
+        subscribers.add(new Subscriber(node, ack));
     }
 
     private final class Subscriber {
@@ -400,7 +388,6 @@ final class ConvergedStorm {
                     counted().filter(other -> other.openedAt < pinnedAfter).toList();
             List<String> lacking = new ArrayList<>();
             steady.forEach(other -> lackedBy(other, writesOf(state), pinnedAfterMillis).stream()
-                    .filter(write -> !other.isBaseline || counted().anyMatch(member -> member == write.writer()))
                     .limit(1)
                     .forEach(write -> lacking.add(other.name + " lacks " + write)));
             counted()
@@ -421,16 +408,10 @@ final class ConvergedStorm {
             last = state;
         }
 
-        /**
-         * Checks that the first element contains what another node held. The digest of a baseline omits entries beyond
-         * gaps, so only its own writes are guaranteed.
-         */
+        /** Checks that the first element contains what another node held. */
         private void checkBarrier(Node other, Map<String, String> first) {
             for (Write write : heldAtFirst.getOrDefault(other, List.of())) {
-                boolean isPromised =
-                        !isOutsideWeakerPromise(other, write) && (!other.isBaseline || write.writer() == other);
-                if (isPromised
-                        && !shows(first, write)
+                if (!shows(first, write)
                         && Stream.of(node, other).noneMatch(one -> mayHaveLostOwner(one, write, times.get(0)))) {
                     fail("the first element of " + this + " lacks " + write + ", which " + other.name + " held");
                 }

@@ -1,12 +1,9 @@
 package io.fluxgossip.compatibility.mixed;
 
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,8 +14,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
@@ -101,51 +96,5 @@ class ConvergedTrafficTest {
             assertThat(silenceMillis).isLessThanOrEqualTo(2_500L * Math.max(200, NODES) / 200);
             nodes.forEach(TopicNode::stop);
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 12, 50})
-    @NeedsBaselines
-    @Tag("mixed")
-    void idleClusterSendsNoMoreBytesThanFirstBaseline(int size) throws Exception {
-        try (VersionLoader today = VersionLoader.ofThisBuild();
-                VersionLoader first = VersionLoader.of(Baseline.all().get(0))) {
-            long now = idleBytes(today, size);
-            long then = idleBytes(first, size);
-            System.out.println(size + " idle nodes: " + now + " B per node and minute, the first baseline " + then);
-            assertThat(now).isPositive().isLessThanOrEqualTo(then);
-        }
-    }
-
-    /**
-     * Returns the mean of as many runs as have about 90 nodes together. The timers are random, so one run of three
-     * nodes varies by 1 % in either direction.
-     */
-    private static long idleBytes(VersionLoader version, int size) {
-        int runs = 90 / size;
-        long sum = 0;
-        for (int run = 0; run < runs; run++) {
-            sum += idleBytes(version, size, run);
-        }
-        return sum / runs;
-    }
-
-    private static long idleBytes(VersionLoader version, int size, int run) {
-        VirtualTimeScheduler time = VirtualTimeScheduler.create();
-        time.advanceTimeTo(Instant.parse("2026-01-01T00:00:00Z"));
-        VirtualWire wire = new VirtualWire(time, new SplittableRandom(1 + run));
-        List<TopicNode> nodes = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            List<String> seeds = i == 0 ? List.of() : List.of("n0");
-            nodes.add(version.startTopicNode("n" + i, seeds, wire, time, 100L * run + i, true, 16));
-            nodes.get(i).open();
-            nodes.get(i).write("k" + i, "v");
-        }
-        time.advanceTimeBy(ofMinutes(2));
-        long before = wire.bytes();
-        time.advanceTimeBy(ofMinutes(5));
-        long sent = wire.bytes() - before;
-        nodes.forEach(TopicNode::stop);
-        return sent / size / 5;
     }
 }

@@ -5,8 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A cluster over real frames that is large enough for a push tree, and in which most pairs are not connected. */
@@ -85,12 +82,11 @@ class LargeClusterTest {
         return write.equals(key + "=" + values.get(key));
     }
 
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
-    @NeedsBaselines
+    @Test
+    @NeedsRelease
     @Tag("mixed")
-    void writesArriveWhileTheLastOldMemberLeavesAndAnotherJoins(Baseline baseline) throws IOException {
-        try (VersionLoader version = VersionLoader.of(baseline)) {
+    void writesArriveWhileMemberOfReleaseLeavesAndAnotherJoins() throws IOException {
+        try (VersionLoader version = VersionLoader.ofRelease()) {
             TopicNode old = start(version, "old");
             time.advanceTimeBy(ofSeconds(10));
             TopicNode writer = nodes.get(1);
@@ -99,13 +95,11 @@ class LargeClusterTest {
 
             nodes.remove(old);
             time.schedule(old::leave, 1, TimeUnit.SECONDS);
-            assertThat(slowestOfWrites(writer, 200))
-                    .as("while the graph changes")
-                    .isLessThan(3_000);
+            assertThat(slowestOfWrites(writer, 200)).as("while it leaves").isLessThan(3_000);
             assertThat(slowestOfWrites(writer, 20)).as("without old members").isLessThanOrEqualTo(PUSHED_MILLIS);
 
             old = start(version, "old-again");
-            assertThat(slowestOfWrites(writer, 200)).as("while it changes back").isLessThan(3_000);
+            assertThat(slowestOfWrites(writer, 200)).as("while another joins").isLessThan(3_000);
             assertThat(slowestOfWrites(old, 20)).as("with an old member again").isLessThan(3_000);
             assertThat(wire.failures()).isEmpty();
             old.stop();

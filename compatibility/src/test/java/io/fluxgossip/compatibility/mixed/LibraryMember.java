@@ -2,6 +2,7 @@ package io.fluxgossip.compatibility.mixed;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
+import io.fluxgossip.EventTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.NodeSpec;
@@ -14,6 +15,7 @@ import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Topology;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -21,32 +23,31 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A node of the version whose class loader has loaded this class. It calls only what a baseline has, except for
- * events, which other versions ignore.
+ * A node of the version whose class loader has loaded this class. It calls only what the release has.
  *
  * <p>Time stands still during a call, and a call is done when it returns.
  */
 public final class LibraryMember implements Member {
+
+    private static final String EVENTS = "events";
 
     private final GossipNode node;
     private final Topic<String, String> plain;
     private final CounterTopic<String> counters;
     private final SetTopic<String, String> tags;
     private final SiblingsTopic<String, String> carts;
-
-    /** Null in versions without event topics. */
-    private final @Nullable EventMember events;
+    private final EventTopic<String> events;
+    private final Set<String> received = new HashSet<>();
 
     /**
      * Starts a node.
      *
      * @param seeds names of other nodes
      * @param isSync whether the plain topic pushes updates
-     * @param isPlaced whether the node has a zone, and its counters and sets a topology. No baseline can have them
+     * @param isPlaced whether the node has a zone, and its counters and sets a topology
      */
     public LibraryMember(
             String name, String[] seeds, Wire wire, Scheduler time, Long randomSeed, Boolean isSync, Boolean isPlaced) {
@@ -60,7 +61,8 @@ public final class LibraryMember implements Member {
         counters = node.topic(isPlaced ? ofCounters.topology(Topology.line()).mode(mode) : ofCounters);
         tags = node.topic(isPlaced ? ofTags.topology(Topology.star()) : ofTags);
         carts = node.topic(TopicSpec.siblings("carts", Codec.utf8(), Codec.utf8()));
-        events = EventMember.isSupported() ? new EventMember(node) : null;
+        events = node.topic(TopicSpec.events(EVENTS, Codec.utf8()));
+        events.payloads().subscribe(received::add);
     }
 
     @Override
@@ -90,19 +92,17 @@ public final class LibraryMember implements Member {
 
     @Override
     public void publish(String event) {
-        if (events != null) {
-            events.publish(event);
-        }
+        events.publish(event).subscribe();
     }
 
     @Override
     public boolean hasReceived(Set<String> some) {
-        return events == null || events.received().containsAll(some);
+        return received.containsAll(some);
     }
 
     @Override
     public CompletableFuture<Void> whenReadyForEvents() {
-        return events == null ? CompletableFuture.completedFuture(null) : events.whenReady();
+        return events.ready().toFuture();
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class LibraryMember implements Member {
         Map<String, String> texts = new TreeMap<>();
         node.fingerprints()
                 .subscribe(all -> all.forEach((topic, fingerprint) -> texts.put(topic, fingerprint.toString())));
-        texts.remove(EventMember.TOPIC);
+        texts.remove(EVENTS);
         return texts;
     }
 

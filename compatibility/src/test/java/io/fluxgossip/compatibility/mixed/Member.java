@@ -17,13 +17,12 @@ public interface Member {
 
     void append(String key, String value);
 
-    /** Sends an event; does nothing in versions without event topics. */
     void publish(String event);
 
-    /** Whether the node has received these events, or has no event topics. */
+    /** Whether the node has received these events. */
     boolean hasReceived(Set<String> events);
 
-    /** Completes when the topic of events is ready; at once if the node has no event topics. */
+    /** Completes when the topic of events is ready. */
     CompletableFuture<Void> whenReadyForEvents();
 
     /** The values of the plain topic. */

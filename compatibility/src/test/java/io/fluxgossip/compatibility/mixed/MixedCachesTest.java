@@ -6,8 +6,8 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
+import io.fluxgossip.compatibility.Release;
 import io.fluxgossip.spring.cache.GossipCacheManager;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
@@ -19,24 +19,22 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 
-/** Evictions between instances with the cache managers of this build and of a baseline. */
-@NeedsBaselines
+/** Evictions between instances with the cache managers of this build and of the release. */
+@NeedsRelease
 @Tag("mixed")
 class MixedCachesTest {
 
-    /** Loads the cache manager of a baseline, and the internal types that this build lacks, on top of its node. */
+    /** Loads the cache manager of the release, and the internal types that this build lacks, on top of its node. */
     private static final class CacheLoader extends URLClassLoader {
-        CacheLoader(Baseline baseline) throws IOException {
+        CacheLoader() throws IOException {
             super(
                     new URL[] {
-                        baseline.file("gossip-rsocket.jar").toUri().toURL(),
-                        baseline.file("gossip-api.jar").toUri().toURL()
+                        Release.file("gossip-rsocket.jar").toUri().toURL(),
+                        Release.file("gossip-api.jar").toUri().toURL()
                     },
                     CacheLoader.class.getClassLoader());
         }
@@ -59,9 +57,8 @@ class MixedCachesTest {
 
     @Test
     void evictionLevelsOffAndNoRunningInstanceSendsAgain() throws Exception {
-        List<Baseline> baselines = Baseline.inMixedClusters();
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-                CacheLoader old = new CacheLoader(baselines.get(baselines.size() - 1))) {
+                CacheLoader old = new CacheLoader()) {
             List<Cache> running = List.of(
                     cacheOn(cluster.node("n1"), old.loadClass(GossipCacheManager.class.getName())),
                     cacheOn(cluster.node("n2"), GossipCacheManager.class),
@@ -92,11 +89,10 @@ class MixedCachesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
-    void cachesOfBothVersionsEvictEachOthersKeys(Baseline baseline) throws Exception {
+    @Test
+    void cachesOfBothVersionsEvictEachOthersKeys() throws Exception {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-                CacheLoader old = new CacheLoader(baseline)) {
+                CacheLoader old = new CacheLoader()) {
             List<Cache> caches = List.of(
                     cacheOn(cluster.node("n1"), old.loadClass(GossipCacheManager.class.getName())),
                     cacheOn(cluster.node("n2"), GossipCacheManager.class));

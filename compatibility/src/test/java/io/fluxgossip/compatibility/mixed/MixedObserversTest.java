@@ -4,8 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
 import io.fluxgossip.fixtures.TestSeeds;
 import java.io.IOException;
 import java.time.Instant;
@@ -17,29 +16,24 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Observers that are cut off and outlive all members have no influence on members of another version. */
-@NeedsBaselines
+@NeedsRelease
 @Tag("mixed")
 class MixedObserversTest {
 
     private static final int SEEDS = Integer.getInteger("gossip.seeds", 8);
     private static final int STEPS = 12;
 
-    @ParameterizedTest
-    @MethodSource("io.fluxgossip.compatibility.Baseline#withObserversAndSingletons")
-    void membersTakeNothingFromAnObserverOfABaseline(Baseline baseline) throws IOException {
-        run(VersionLoader.ofThisBuild(), VersionLoader.of(baseline), SEEDS);
+    @Test
+    void membersTakeNothingFromAnObserverOfTheRelease() throws IOException {
+        run(VersionLoader.ofThisBuild(), VersionLoader.ofRelease(), SEEDS);
     }
 
     @Test
-    void anObserverSendsMembersOfTheBaselinesNoWritesOfOthers() throws IOException {
-        for (Baseline baseline : Baseline.inMixedClusters()) {
-            run(VersionLoader.of(baseline), VersionLoader.ofThisBuild(), SEEDS / 4);
-        }
+    void anObserverSendsMembersOfTheReleaseNoWritesOfOthers() throws IOException {
+        run(VersionLoader.ofRelease(), VersionLoader.ofThisBuild(), SEEDS / 2);
     }
 
     private static void run(VersionLoader members, VersionLoader observer, int seeds) throws IOException {

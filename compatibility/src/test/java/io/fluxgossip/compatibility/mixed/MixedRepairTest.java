@@ -4,8 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -13,12 +12,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** A node of this build and one of a baseline repair a large topic, with more differences than one walk finds. */
-@NeedsBaselines
+/** A node of this build and one of the release repair a large topic, with more differences than one walk finds. */
+@NeedsRelease
 class MixedRepairTest {
 
     private static final int KEYS = 60_000;
@@ -28,20 +26,18 @@ class MixedRepairTest {
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final VirtualWire wire = new VirtualWire(time, new SplittableRandom(1));
 
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
-    void thisBuildGetsWhatItLacksFromABaseline(Baseline baseline) throws IOException {
+    @Test
+    void thisBuildGetsWhatItLacksFromRelease() throws IOException {
         try (VersionLoader today = VersionLoader.ofThisBuild();
-                VersionLoader old = VersionLoader.of(baseline)) {
+                VersionLoader old = VersionLoader.ofRelease()) {
             expectRepair(old, today, today);
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(Baseline.EACH_IN_MIXED_CLUSTERS)
-    void baselineGetsWhatItLacksFromThisBuild(Baseline baseline) throws IOException {
+    @Test
+    void releaseGetsWhatItLacksFromThisBuild() throws IOException {
         try (VersionLoader today = VersionLoader.ofThisBuild();
-                VersionLoader old = VersionLoader.of(baseline)) {
+                VersionLoader old = VersionLoader.ofRelease()) {
             expectRepair(today, old, today);
         }
     }

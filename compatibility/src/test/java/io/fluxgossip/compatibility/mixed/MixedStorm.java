@@ -12,11 +12,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** A random run of a cluster in which about half of the nodes have the library of a baseline. */
+/** A random run of a cluster in which about half of the nodes have the library of the release. */
 final class MixedStorm {
 
     /**
@@ -33,7 +32,7 @@ final class MixedStorm {
 
     private final long seed;
     private final SplittableRandom random;
-    private final List<VersionLoader> baselines;
+    private final VersionLoader release;
     private final VersionLoader today;
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final VirtualWire wire;
@@ -49,7 +48,7 @@ final class MixedStorm {
     private int nextRunNumber;
     private int values;
 
-    private record NodeRun(Member member, boolean isReleased, boolean skipsEarlyEvents, int number) {}
+    private record NodeRun(Member member, boolean isReleased, int number) {}
 
     private static final class Written {
         private int runNumber;
@@ -57,9 +56,9 @@ final class MixedStorm {
         private final Set<String> all = new HashSet<>();
     }
 
-    MixedStorm(long seed, List<VersionLoader> baselines, VersionLoader today) {
+    MixedStorm(long seed, VersionLoader release, VersionLoader today) {
         this.seed = seed;
-        this.baselines = baselines;
+        this.release = release;
         this.today = today;
         random = new SplittableRandom(seed);
         time.advanceTimeTo(START.plus(Duration.ofHours(seed)));
@@ -97,52 +96,32 @@ final class MixedStorm {
                 .toList();
     }
 
-    /** Checks that an event reaches all nodes that support events, also through nodes that do not. */
+    /** Checks that an event of each node reaches all nodes. */
     private void checkEvents(List<String> violations) {
-        // Members of preview 2 "may skip the events that other members send before the topic is ready".
-        await(whenReady(NodeRun::skipsEarlyEvents), violations);
         Set<String> last = new HashSet<>();
+        Map<String, CompletableFuture<Void>> ready = new HashMap<>();
         runs.forEach((name, nodeRun) -> {
-            if (!nodeRun.isReleased()) {
-                nodeRun.member().publish("last of " + name);
-                last.add("last of " + name);
-            }
+            nodeRun.member().publish("last of " + name);
+            last.add("last of " + name);
+            ready.put(name, nodeRun.member().whenReadyForEvents());
         });
-        CompletableFuture<Void> ready = whenReady(NodeRun::isReleased);
         time.advanceTimeBy(EVENTS);
-        if (!ready.isDone()) {
-            violations.add("a baseline is not ready for events after " + EVENTS);
-        }
         runs.forEach((name, nodeRun) -> {
+            if (!Objects.requireNonNull(ready.get(name)).isDone()) {
+                violations.add(name + " is not ready for events after " + EVENTS);
+            }
             if (!nodeRun.member().hasReceived(last)) {
                 violations.add(name + " has not received all of " + last);
             }
         });
     }
 
-    private CompletableFuture<Void> whenReady(Predicate<NodeRun> isAwaited) {
-        return CompletableFuture.allOf(runs.values().stream()
-                .filter(isAwaited)
-                .map(nodeRun -> nodeRun.member().whenReadyForEvents())
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private void await(CompletableFuture<Void> ready, List<String> violations) {
-        for (Duration waited = Duration.ZERO; !ready.isDone(); waited = waited.plus(STEP)) {
-            if (waited.compareTo(EVENTS) > 0) {
-                violations.add("a baseline is not ready for events after " + EVENTS);
-                return;
-            }
-            time.advanceTimeBy(STEP);
-        }
-    }
-
     private void start(String name, boolean isReleased) {
         List<String> seeds =
                 runs.keySet().stream().filter(other -> !other.equals(name)).toList();
-        VersionLoader version = isReleased ? baselines.get(random.nextInt(baselines.size())) : today;
-        Member member = version.start(name, seeds, wire, time, random.nextLong(), isSync, !isReleased && seed % 3 == 0);
-        runs.put(name, new NodeRun(member, isReleased, version.skipsEarlyEvents(), nextRunNumber++));
+        VersionLoader version = isReleased ? release : today;
+        Member member = version.start(name, seeds, wire, time, random.nextLong(), isSync, seed % 3 == 0);
+        runs.put(name, new NodeRun(member, isReleased, nextRunNumber++));
     }
 
     private NodeRun runOf(String name) {

@@ -2,8 +2,7 @@ package io.fluxgossip.compatibility.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -13,9 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Storms over real frames, in which nodes of all baselines and of this build form one cluster. {@code
+ * Storms over real frames, in which nodes of the release and of this build form one cluster. {@code
  * -Dgossip.seeds=1000} runs more seeds, {@code -Dgossip.seed=7} one.
  */
+@NeedsRelease
+@Tag("mixed")
 class MixedStormTest {
 
     private static final int LANES = Runtime.getRuntime().availableProcessors();
@@ -23,70 +24,50 @@ class MixedStormTest {
 
     /** Runs one seed, and returns the violations. */
     private interface Storm {
-        List<String> run(long seed, List<VersionLoader> baselines, VersionLoader today);
+        List<String> run(long seed, VersionLoader release, VersionLoader today);
     }
 
     @Test
-    @NeedsBaselines
-    @Tag("mixed")
-    void nodesOfAllVersionsEndEqual() {
-        check(
-                IS_THOROUGH ? 60 : 30,
-                Baseline.inMixedClusters(),
-                (seed, baselines, today) -> new MixedStorm(seed, baselines, today).run());
+    void nodesOfBothVersionsEndEqual() {
+        check(IS_THOROUGH ? 60 : 30, (seed, release, today) -> new MixedStorm(seed, release, today).run());
     }
 
     @Test
-    @NeedsBaselines
-    @Tag("mixed")
-    void confirmationsAreTrueAmongAllVersions() {
-        check(
-                IS_THOROUGH ? 120 : 60,
-                Baseline.inMixedClusters(),
-                (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
-    }
-
-    @Test
-    @Tag("long")
-    void confirmationsAreTrueAmongNodesOfThisBuild() {
-        check(4, List.of(), (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run());
+    void confirmationsAreTrueAmongBothVersions() {
+        check(IS_THOROUGH ? 120 : 60, MixedStormTest::runConvergedStorm);
     }
 
     /** In this seed, the values of one owner are gone for good, and the other owner cannot be connected to. */
     @Test
-    @NeedsBaselines
-    @Tag("mixed")
     void droppedValuesOfTwoOwnersAreFetchedFromOnePeer() {
-        Storm storm = (seed, baselines, today) -> new ConvergedStorm(seed, baselines, today).run();
-        // The seed chooses versions from this list, so another list would give another run.
-        List<Baseline> firstFour = Baseline.all().subList(0, 4);
-        assertThat(violations(LongStream.of(814), firstFour, storm)).isEmpty();
+        assertThat(violations(LongStream.of(814), MixedStormTest::runConvergedStorm))
+                .isEmpty();
     }
 
-    private static void check(long inBuilds, List<Baseline> baselines, Storm storm) {
+    private static List<String> runConvergedStorm(long seed, VersionLoader release, VersionLoader today) {
+        return new ConvergedStorm(seed, release, today).run();
+    }
+
+    private static void check(long inBuilds, Storm storm) {
         Long single = Long.getLong("gossip.seed");
         long first = single == null ? 0 : single;
         long end = single == null ? Long.getLong("gossip.seeds", inBuilds) : single + 1;
         assertThat(IntStream.range(0, LANES)
                         .parallel()
-                        .mapToObj(lane -> violations(
-                                LongStream.range(first, end).filter(seed -> seed % LANES == lane), baselines, storm))
+                        .mapToObj(lane ->
+                                violations(LongStream.range(first, end).filter(seed -> seed % LANES == lane), storm))
                         .flatMap(List::stream)
                         .toList())
                 .isEmpty();
     }
 
     /** Runs the seeds one after the other, with classes of their own. */
-    private static List<String> violations(LongStream seeds, List<Baseline> versions, Storm storm) {
-        List<VersionLoader> baselines = versions.stream().map(VersionLoader::of).toList();
-        try (VersionLoader today = VersionLoader.ofThisBuild()) {
-            List<String> violations = seeds.mapToObj(seed -> reported(seed, storm.run(seed, baselines, today)))
+    private static List<String> violations(LongStream seeds, Storm storm) {
+        try (VersionLoader release = VersionLoader.ofRelease();
+                VersionLoader today = VersionLoader.ofThisBuild()) {
+            return seeds.mapToObj(seed -> reported(seed, storm.run(seed, release, today)))
                     .flatMap(List::stream)
                     .toList();
-            for (VersionLoader baseline : baselines) {
-                baseline.close();
-            }
-            return violations;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -59,7 +59,7 @@ public interface TopicNode {
 
     boolean contains(String key);
 
-    /** Becomes a candidate for a singleton and for the keys of the topic. The first three baselines cannot. */
+    /** Becomes a candidate for a singleton and for the keys of the topic. */
     void runWork(BiFunction<String, Mono<Void>, Mono<?>> work);
 
     /** Begins to leave the cluster in an orderly way. */

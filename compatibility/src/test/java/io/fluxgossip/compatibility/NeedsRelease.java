@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Marks a long test that builds the baselines, which takes bash and the git history. */
+/** Marks a long test that needs the jars or the guide of the release, which takes bash and the git history. */
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("long")
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "a bash script builds the baselines")
-public @interface NeedsBaselines {}
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "a bash script builds the release")
+public @interface NeedsRelease {}

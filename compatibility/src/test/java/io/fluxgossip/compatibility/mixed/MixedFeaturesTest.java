@@ -14,8 +14,7 @@ import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.compatibility.Baseline;
-import io.fluxgossip.compatibility.NeedsBaselines;
+import io.fluxgossip.compatibility.NeedsRelease;
 import io.fluxgossip.fixtures.TestSeeds;
 import io.fluxgossip.model.Version;
 import java.io.IOException;
@@ -36,20 +35,21 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Singletons and observers in a cluster with one member of each baseline. The first three lack these features. */
-@NeedsBaselines
+/** Singletons, observers, zones and strict nodes of this build in a cluster with members of the release. */
+@NeedsRelease
 @Tag("mixed")
-class NewFeaturesAmongBaselinesTest {
+class MixedFeaturesTest {
 
     private static final int SEEDS = Integer.getInteger("gossip.seeds", 10);
 
-    /** The tests share the loaders: the code cache has no room for a compiled copy of each version for each test. */
-    private static List<VersionLoader> versions;
+    /** The tests share the loader, so that the JVM compiles the classes of the release once. */
+    private static VersionLoader release;
+
+    /** Number of members of the release with which a cluster begins. */
+    private static final int OLD_MEMBERS = 2;
 
     /** One run, on a virtual network. */
     private static final class Cluster implements AutoCloseable {
@@ -60,16 +60,16 @@ class NewFeaturesAmongBaselinesTest {
         private final List<GossipNode> current = new ArrayList<>();
 
         Cluster(long seed) {
-            this(seed, versions);
+            this(seed, OLD_MEMBERS);
         }
 
-        Cluster(long seed, List<VersionLoader> versions) {
+        Cluster(long seed, int oldMembers) {
             random = new SplittableRandom(seed);
             wire = new VirtualWire(time, random.split());
             time.advanceTimeTo(Instant.parse("2026-01-01T00:00:00Z"));
-            for (VersionLoader version : versions) {
+            for (int i = 0; i < oldMembers; i++) {
                 List<String> seeds = old.isEmpty() ? List.of() : List.of("old0");
-                old.add(version.startTopicNode("old" + old.size(), seeds, wire, time, random.nextLong(), true, 16));
+                old.add(release.startTopicNode("old" + i, seeds, wire, time, random.nextLong(), true, 16));
             }
             old.forEach(TopicNode::open);
         }
@@ -94,15 +94,13 @@ class NewFeaturesAmongBaselinesTest {
     }
 
     @BeforeAll
-    static void loadVersions() {
-        versions = Baseline.inMixedClusters().stream().map(VersionLoader::of).toList();
+    static void loadRelease() {
+        release = VersionLoader.ofRelease();
     }
 
     @AfterAll
-    static void closeVersions() throws IOException {
-        for (VersionLoader version : versions) {
-            version.close();
-        }
+    static void closeRelease() throws IOException {
+        release.close();
     }
 
     @Test
@@ -133,10 +131,8 @@ class NewFeaturesAmongBaselinesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("io.fluxgossip.compatibility.Baseline#withObserversAndSingletons")
-    void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack(Baseline baseline) throws IOException {
-        VersionLoader released = versions.get(Baseline.inMixedClusters().indexOf(baseline));
+    @Test
+    void candidatesOfBothVersionsHandOverWithoutAnOverlapInARollingUpdateAndBack() throws IOException {
         try (VersionLoader today = VersionLoader.ofThisBuild()) {
             for (long seed : TestSeeds.from(0, SEEDS + SEEDS / 5)) {
                 try (Cluster cluster = new Cluster(seed)) {
@@ -148,7 +144,7 @@ class NewFeaturesAmongBaselinesTest {
                     int instances = seed < SEEDS ? 1 + cluster.random.nextInt(3) : 7;
                     cluster.wire.lose(seed % 2 * 0.1);
                     for (int step = 0; step < 3 * instances; step++) {
-                        VersionLoader version = step / instances == 1 ? today : released;
+                        VersionLoader version = step / instances == 1 ? today : release;
                         TopicNode node = version.startTopicNode(
                                 "worker" + step, List.of("old0"), cluster.wire, cluster.time, seed + step, true, 16);
                         cluster.old.add(node);
@@ -162,7 +158,7 @@ class NewFeaturesAmongBaselinesTest {
                                 count -> running.merge(row, -1, Integer::sum)));
                         cluster.time.advanceTimeBy(ofMillis(cluster.random.nextInt(5_000)));
                         if (step >= instances) {
-                            cluster.old.get(versions.size() + step - instances).leave();
+                            cluster.old.get(OLD_MEMBERS + step - instances).leave();
                         }
                         if (seed % 2 == 0 && step % instances == 0) {
                             cluster.time.advanceTimeBy(ofSeconds(10));
@@ -203,7 +199,7 @@ class NewFeaturesAmongBaselinesTest {
     }
 
     @Test
-    void anObserverRecognizesBaselinesAndDelaysNoCurrentMember() {
+    void anObserverGetsTheTopicsOfBothVersionsAndDelaysNoMember() {
         try (Cluster cluster = new Cluster(1)) {
             cluster.start(NodeSpec::observer);
             cluster.time.advanceTimeBy(ofSeconds(5));
@@ -221,96 +217,86 @@ class NewFeaturesAmongBaselinesTest {
             cluster.time.advanceTimeBy(ofSeconds(1));
 
             assertThat(written).isCompleted();
-            Map<String, MemberTopics.Status> expected = new HashMap<>(Map.of("new1", MemberTopics.Status.REPORTED));
-            for (int i = 0; i < versions.size(); i++) {
-                boolean isReported = versions.get(i).reportsTopics();
-                expected.put(
-                        "old" + i, isReported ? MemberTopics.Status.REPORTED : MemberTopics.Status.EARLIER_VERSION);
-            }
-            assertThat(reports.getNow(Map.of())).isEqualTo(expected);
+            assertThat(reports.getNow(Map.of()))
+                    .containsOnlyKeys("old0", "old1", "new1")
+                    .allSatisfy((member, status) -> assertThat(status).isEqualTo(MemberTopics.Status.REPORTED));
         }
     }
 
     @Test
-    void noWriteIsLateWhileNodesWithZonesReplaceABaseline() {
-        for (VersionLoader version : versions) {
-            try (Cluster cluster = new Cluster(1, List.of(version, version))) {
-                List<Topic<String, String>> topics = new ArrayList<>();
-                for (int step = 0; step < 8; step++) {
-                    String zone = "zone" + step % 3;
-                    if (step < 6) {
-                        topics.add(cluster.start(spec -> spec.zone(zone))
-                                .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8())));
-                        cluster.time.advanceTimeBy(ofSeconds(5));
-                    } else {
-                        cluster.old.remove(0).leave();
-                    }
-                    for (int i = 0; i < 12; i++) {
-                        String key = step + "/" + i;
-                        topics.get(i % topics.size()).put(key, "v").subscribe();
-                        cluster.time.advanceTimeBy(ofMillis(200));
+    void noWriteIsLateWhileNodesWithZonesReplaceTheRelease() {
+        try (Cluster cluster = new Cluster(1)) {
+            List<Topic<String, String>> topics = new ArrayList<>();
+            for (int step = 0; step < 8; step++) {
+                String zone = "zone" + step % 3;
+                if (step < 6) {
+                    topics.add(cluster.start(spec -> spec.zone(zone))
+                            .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8())));
+                    cluster.time.advanceTimeBy(ofSeconds(5));
+                } else {
+                    cluster.old.remove(0).leave();
+                }
+                for (int i = 0; i < 12; i++) {
+                    String key = step + "/" + i;
+                    topics.get(i % topics.size()).put(key, "v").subscribe();
+                    cluster.time.advanceTimeBy(ofMillis(200));
 
-                        assertThat(topics).allMatch(topic -> topic.containsKey(key));
-                        assertThat(cluster.old).allMatch(node -> node.values().containsKey(key));
-                    }
+                    assertThat(topics).allMatch(topic -> topic.containsKey(key));
+                    assertThat(cluster.old).allMatch(node -> node.values().containsKey(key));
                 }
             }
         }
     }
 
     @Test
-    void nodeBesideEachBaselineIsStaleOnlyWhileItIsCutOff() {
-        for (VersionLoader version : versions) {
-            try (Cluster cluster = new Cluster(1, List.of(version, version))) {
-                Topic<String, String> topic =
-                        cluster.start(spec -> spec).topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
-                List<Boolean> stale = new ArrayList<>();
-                topic.staleAfter(ofSeconds(30), Ack.holders()).subscribe(stale::add);
-                IntConsumer write = seconds -> IntStream.range(0, 50 * seconds).forEach(number -> {
-                    cluster.old.get(number % 2).write("key" + number % 70, "value" + number);
-                    cluster.time.advanceTimeBy(ofMillis(20));
-                });
+    void nodeBesideTheReleaseIsStaleOnlyWhileItIsCutOff() {
+        try (Cluster cluster = new Cluster(1)) {
+            Topic<String, String> topic =
+                    cluster.start(spec -> spec).topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+            List<Boolean> stale = new ArrayList<>();
+            topic.staleAfter(ofSeconds(30), Ack.holders()).subscribe(stale::add);
+            IntConsumer write = seconds -> IntStream.range(0, 50 * seconds).forEach(number -> {
+                cluster.old.get(number % 2).write("key" + number % 70, "value" + number);
+                cluster.time.advanceTimeBy(ofMillis(20));
+            });
 
-                write.accept(40);
-                assertThat(stale).containsExactly(false);
-                cluster.wire.cutOff(Set.of("new0"));
-                write.accept(31);
-                assertThat(stale).containsExactly(false, true);
-                cluster.wire.cutOff(Set.of());
-                write.accept(60);
-                assertThat(stale).containsExactly(false, true, false);
-            }
+            write.accept(40);
+            assertThat(stale).containsExactly(false);
+            cluster.wire.cutOff(Set.of("new0"));
+            write.accept(31);
+            assertThat(stale).containsExactly(false, true);
+            cluster.wire.cutOff(Set.of());
+            write.accept(60);
+            assertThat(stale).containsExactly(false, true, false);
         }
     }
 
     @Test
-    void strictNodeBesideEachBaselineIsReadyOnlyIfItCanReadTheTopic() {
-        for (VersionLoader version : versions) {
-            try (Cluster cluster = new Cluster(1, List.of(version))) {
-                for (int i = 0; i < 10; i++) {
-                    cluster.old.get(0).write("k" + i, "text");
-                }
-                cluster.time.advanceTimeBy(ofSeconds(5));
-
-                CompletableFuture<Void> unreadable = cluster.start(NodeSpec::strict)
-                        .topic(TopicSpec.of("t", Codec.utf8(), Codec.json(Long.class)))
-                        .ready()
-                        .toFuture();
-                CompletableFuture<Void> otherKind = cluster.start(NodeSpec::strict)
-                        .topic(TopicSpec.counter("t", Codec.utf8()))
-                        .ready()
-                        .toFuture();
-                cluster.time.advanceTimeBy(ofSeconds(30));
-                CompletableFuture<Void> correct = cluster.start(NodeSpec::strict)
-                        .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()))
-                        .ready()
-                        .toFuture();
-                cluster.time.advanceTimeBy(ofSeconds(10));
-
-                assertThat(unreadable).isNotDone();
-                assertThat(otherKind).isNotDone();
-                assertThat(correct).isCompleted();
+    void strictNodeBesideTheReleaseIsReadyOnlyIfItCanReadTheTopic() {
+        try (Cluster cluster = new Cluster(1, 1)) {
+            for (int i = 0; i < 10; i++) {
+                cluster.old.get(0).write("k" + i, "text");
             }
+            cluster.time.advanceTimeBy(ofSeconds(5));
+
+            CompletableFuture<Void> unreadable = cluster.start(NodeSpec::strict)
+                    .topic(TopicSpec.of("t", Codec.utf8(), Codec.json(Long.class)))
+                    .ready()
+                    .toFuture();
+            CompletableFuture<Void> otherKind = cluster.start(NodeSpec::strict)
+                    .topic(TopicSpec.counter("t", Codec.utf8()))
+                    .ready()
+                    .toFuture();
+            cluster.time.advanceTimeBy(ofSeconds(30));
+            CompletableFuture<Void> correct = cluster.start(NodeSpec::strict)
+                    .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()))
+                    .ready()
+                    .toFuture();
+            cluster.time.advanceTimeBy(ofSeconds(10));
+
+            assertThat(unreadable).isNotDone();
+            assertThat(otherKind).isNotDone();
+            assertThat(correct).isCompleted();
         }
     }
 }
