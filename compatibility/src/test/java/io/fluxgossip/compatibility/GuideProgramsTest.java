@@ -2,16 +2,17 @@ package io.fluxgossip.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Guide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the programs of the guide as they are written, and expects the output that their pages show. */
-@Tag("slow")
+/** Runs the programs of the guide against this build as they are written, and expects the output on their pages. */
 class GuideProgramsTest {
 
     private static String block(String language, String page) {
@@ -23,9 +24,9 @@ class GuideProgramsTest {
         return block("java", page.substring(page.lastIndexOf("```java", page.indexOf(" main("))));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    /** Returns the pages with a program that needs no framework and no input. */
+    static List<String> pages() {
+        return List.of(
                 "compose-streams",
                 "changes-and-events",
                 "switch-modes",
@@ -34,10 +35,25 @@ class GuideProgramsTest {
                 "counters",
                 "stale-prices",
                 "regions",
-                "from-redis"
-            })
+                "from-redis");
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    @Tag("slow")
     void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
-        String page = Files.readString(Build.ROOT.resolve("docs/guide/" + name + ".md"));
+        assertPrintsWhatPageShows(Guide.CURRENT.page(name), directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    @NeedsRelease
+    @Tag("api-and-data")
+    void programOfReleasePrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
+        assertPrintsWhatPageShows(Guide.RELEASE.page(name), directory);
+    }
+
+    private static void assertPrintsWhatPageShows(String page, Path directory) throws IOException {
         Path program = Files.writeString(directory.resolve("Example.java"), program(page));
 
         Program.Result result = Program.java("", "-cp", Build.COMMAND_LINE.toString(), program.toString());

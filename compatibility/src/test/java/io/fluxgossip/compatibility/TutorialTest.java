@@ -3,6 +3,7 @@ package io.fluxgossip.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.Guide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the programs and the commands of docs/guide/tutorial.md, types its inputs, and expects its outputs.
@@ -64,9 +66,10 @@ class TutorialTest {
                 () -> Files.readString(output).contains(text));
     }
 
-    @Test
-    void eachStepPrintsWhatThePageShows() throws IOException, InterruptedException {
-        String page = Files.readString(Build.ROOT.resolve("docs/guide/tutorial.md"));
+    @ParameterizedTest
+    @EnumSource
+    void eachStepPrintsWhatThePageShows(Guide guide) throws IOException, InterruptedException {
+        String page = guide.page("tutorial");
         for (String program : found("```java\n(.*?)```", page)) {
             Files.writeString(
                     directory.resolve(found("public class (\\w+)", program).get(0) + ".java"), program);

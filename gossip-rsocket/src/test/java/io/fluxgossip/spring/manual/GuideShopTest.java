@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.FreePorts;
+import io.fluxgossip.fixtures.Guide;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -81,12 +84,11 @@ class GuideShopTest {
                 .replaceAll(port -> ports.getOrDefault(port.group(), ""));
     }
 
-    @Test
-    void eachPageWorksAsItIsWritten() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void eachPageWorksAsItIsWritten(Guide guide) throws Exception {
         for (String page : PAGES) {
-            for (MatchResult block : BLOCK.matcher(Files.readString(Path.of("../docs/guide/" + page + ".md")))
-                    .results()
-                    .toList()) {
+            for (MatchResult block : BLOCK.matcher(guide.page(page)).results().toList()) {
                 String text = withOwnPorts(block.group(2));
                 switch (block.group(1)) {
                     case "java" -> save(text);
@@ -96,6 +98,30 @@ class GuideShopTest {
                 }
             }
         }
+    }
+
+    /** Other tests run the current version of these pages, with a proxy or in a Maven project of its own. */
+    @Test
+    void remainingProgramsOfReleaseCompile() throws Exception {
+        for (String page : List.of("production", "outside-kubernetes", "rate-limit", "spring-mvc")) {
+            for (MatchResult block :
+                    BLOCK.matcher(Guide.RELEASE.page(page)).results().toList()) {
+                if (block.group(1).equals("java")) {
+                    save(block.group(2));
+                }
+            }
+        }
+        // The page on rate limits has the reader copy this class without its last two methods.
+        String example = Guide.RELEASE.file("gossip-examples/src/main/java/io/fluxgossip/examples/RateLimit.java");
+        save("// src/main/java/shop/RateLimit.java\npackage shop;"
+                + example.substring(example.indexOf('\n'), example.indexOf("private static Flux<?> serve"))
+                + "}");
+
+        Path classes = compile();
+
+        assertThat(List.of("ReadinessFilter", "SeedsFromFile", "RateLimitFilter", "NotesApplication"))
+                .allSatisfy(name ->
+                        assertThat(classes.resolve("shop/" + name + ".class")).exists());
     }
 
     private void save(String source) throws Exception {
