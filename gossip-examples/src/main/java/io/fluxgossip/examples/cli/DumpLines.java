@@ -126,19 +126,11 @@ final class DumpLines {
     /**
      * Reads all values of a dump.
      *
-     * @param onIgnoredTime receives why an {@code expires} is ignored. Released versions accept any value there
      * @throws BadArgumentException naming the first line that is wrong, and why
      */
-    static List<Dumped> read(InputStream in, Consumer<String> onIgnoredTime) throws IOException {
-        return JsonObjects.read(in, "--dump", line -> {
-            Value value = value(line);
-            try {
-                return new Dumped(value, line.hasNonNull(EXPIRES) ? expires(line) : null);
-            } catch (IllegalArgumentException noTime) {
-                onIgnoredTime.accept(String.valueOf(noTime.getMessage()));
-                return new Dumped(value, null);
-            }
-        });
+    static List<Dumped> read(InputStream in) throws IOException {
+        return JsonObjects.read(
+                in, "--dump", line -> new Dumped(value(line), line.hasNonNull(EXPIRES) ? expires(line) : null));
     }
 
     /**

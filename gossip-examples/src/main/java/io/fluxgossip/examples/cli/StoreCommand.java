@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,11 +98,14 @@ final class StoreCommand implements Callable<Integer> {
 
     private void restore(PrintWriter out) throws IOException {
         String node = BadArgumentException.check(() -> MvStorage.nodeOf(file));
-        List<String> ignoredTimes = new ArrayList<>();
         Map<List<?>, DumpLines.Dumped> lastOfEachKey = new LinkedHashMap<>();
-        DumpLines.read(System.in, ignoredTimes::add)
+        DumpLines.read(System.in)
                 .forEach(line -> lastOfEachKey.put(
                         List.of(line.value().topic(), line.value().key()), line));
+        if (lastOfEachKey.isEmpty()) {
+            throw new BadArgumentException(
+                    "standard input has no values, so nothing was restored; the command that wrote it may have failed");
+        }
         Collection<DumpLines.Dumped> lines = lastOfEachKey.values();
         Instant now = Instant.now();
         List<Value> current =
@@ -113,9 +115,6 @@ final class StoreCommand implements Callable<Integer> {
         out.println(current.size() + " keys are in " + file);
         if (current.size() < lines.size()) {
             warn("skipping " + (lines.size() - current.size()) + " values that have expired");
-        }
-        if (!ignoredTimes.isEmpty()) {
-            warn("only ttlMillis applies to " + ignoredTimes.size() + " values: " + ignoredTimes.get(0));
         }
         String ofEnvironment = System.getenv().getOrDefault("GOSSIP_CLUSTER", "");
         if (!ofEnvironment.isEmpty() && !ofEnvironment.equals(cluster)) {
