@@ -1,16 +1,7 @@
 package io.fluxgossip.examples.cli;
 
-import io.fluxgossip.examples.page.Utf8Lines;
-import java.io.BufferedInputStream;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +15,11 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads JSON objects in UTF-8 or UTF-16: one on each line, indented over several lines, or in arrays. */
+/**
+ * Reads JSON objects: one on each line, indented over several lines, or in arrays. Jackson's parser recognizes UTF-8
+ * and UTF-16, with or without a byte order mark. This class loops over the tokens, since {@code readValues} would
+ * silently drop an array that follows the first one.
+ */
 final class JsonObjects {
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -41,7 +36,7 @@ final class JsonObjects {
      */
     static <T> List<T> read(InputStream in, String writer, Function<ObjectNode, T> converter) throws IOException {
         List<T> values = new ArrayList<>();
-        try (JsonParser parser = JSON.createParser(textOf(in))) {
+        try (JsonParser parser = JSON.createParser(in)) {
             OptionalInt objectLine = OptionalInt.empty();
             boolean isAfterBareObject = false;
             try {
@@ -58,9 +53,7 @@ final class JsonObjects {
                     }
                 }
             } catch (JacksonIOException unreadable) {
-                throw unreadable.getCause() instanceof CharacterCodingException
-                        ? new CharConversionException("it begins like UTF-16, but is not valid UTF-16")
-                        : unreadable.getCause();
+                throw unreadable.getCause();
             } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
                 String cause = wrong instanceof JacksonException json ? json.getOriginalMessage() : wrong.getMessage();
                 throw new BadArgumentException(
@@ -69,50 +62,5 @@ final class JsonObjects {
             }
         }
         return values;
-    }
-
-    static boolean hasUtf16Mark(byte[] bytes) {
-        int first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        return first == 0xFEFF || first == 0xFFFE;
-    }
-
-    /** JSON begins with an ASCII character, so a zero byte shows UTF-16 and its byte order. */
-    private static Reader textOf(InputStream in) throws IOException {
-        InputStream buffered = new BufferedInputStream(in);
-        buffered.mark(2);
-        byte[] start = buffered.readNBytes(2);
-        buffered.reset();
-        if (start.length == 2 && (hasUtf16Mark(start) || start[0] == 0 || start[1] == 0)) {
-            return new InputStreamReader(
-                    buffered, (start[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16).newDecoder());
-        }
-        return new LineReader(new Utf8Lines(buffered));
-    }
-
-    /** Decodes line by line, so that the error for other bytes than UTF-8 names their line. */
-    private static final class LineReader extends Reader {
-        private final Utf8Lines lines;
-        private CharBuffer rest = CharBuffer.allocate(0);
-
-        LineReader(Utf8Lines lines) {
-            this.lines = lines;
-        }
-
-        @Override
-        public int read(char[] buffer, int offset, int length) throws IOException {
-            if (!rest.hasRemaining()) {
-                String line = lines.next();
-                if (line == null) {
-                    return -1;
-                }
-                rest = CharBuffer.wrap(line.isBlank() ? "\n" : line + "\n");
-            }
-            int count = Math.min(length, rest.remaining());
-            rest.get(buffer, offset, count);
-            return count;
-        }
-
-        @Override
-        public void close() {}
     }
 }

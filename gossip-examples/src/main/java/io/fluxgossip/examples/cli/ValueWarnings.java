@@ -26,25 +26,28 @@ final class ValueWarnings {
     static List<String> of(@Nullable Bytes previous, Bytes value) {
         List<String> warnings = new ArrayList<>();
         String text = value.toUtf8();
+        Optional<String> whyNotJson = whyNotJson(value);
         if (previous != null && whyNotJson(previous).isEmpty()) {
-            whyNotJson(value)
-                    .ifPresent(cause -> warnings.add(
-                            "the previous value is JSON and the new one is not, so members may skip it: " + cause));
+            whyNotJson.ifPresent(cause -> warnings.add(
+                    "the previous value is JSON and the new one is not, so members may skip it: " + cause));
+        } else if (previous != null && isUtf8(previous) && !isUtf8(value)) {
+            warnings.add("the previous value is text in UTF-8 and the new one is not; save the file as UTF-8");
         }
-        boolean isOneLine =
-                Bytes.utf8(text).equals(value) && ONE_LINE.matcher(text).matches();
-        if (JsonObjects.hasUtf16Mark(value.toArray())) {
-            warnings.add("the value begins with the byte order mark of UTF-16; save the file as UTF-8");
-        }
-        if (isOneLine && text.startsWith(BYTE_ORDER_MARK)) {
+        boolean isOneLine = isUtf8(value) && ONE_LINE.matcher(text).matches();
+        // A member's Jackson skips the mark, but its codec for text keeps it.
+        if (isOneLine && whyNotJson.isPresent() && text.startsWith(BYTE_ORDER_MARK)) {
             warnings.add("the value begins with a byte order mark, which is part of it; save the file without one");
         }
-        boolean isDocument = (text.startsWith("{") || text.startsWith("["))
-                && whyNotJson(value).isEmpty();
+        boolean isDocument =
+                whyNotJson.isEmpty() && JSON.readTree(value.toArray()).isContainer();
         if (isOneLine && !isDocument && (text.endsWith("\n") || text.endsWith("\r"))) {
             warnings.add("the value ends with a line end, which is part of it; use printf instead of echo");
         }
         return warnings;
+    }
+
+    private static boolean isUtf8(Bytes value) {
+        return Bytes.utf8(value.toUtf8()).equals(value);
     }
 
     private static Optional<String> whyNotJson(Bytes value) {
