@@ -92,7 +92,6 @@ final class DoctorCommand implements Callable<Integer> {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("Missing required parameter: 'host:port', or GOSSIP_SEEDS");
         }
-        security.completeFrom(System.getenv());
         String asked = name.or(security::certifiedName)
                 .map(one -> one.startsWith("*") ? NAME + one.substring(1) : one)
                 .orElse(NAME);

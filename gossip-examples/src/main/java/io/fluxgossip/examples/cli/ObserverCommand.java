@@ -121,7 +121,6 @@ abstract class ObserverCommand implements Callable<Integer> {
         if (timeout.isZero()) {
             throw new IllegalArgumentException("--timeout must be more than 0");
         }
-        security.completeFrom(System.getenv());
         boolean isLocal = seeds.stream().allMatch(seed -> seed.host().matches("localhost|127\\.[0-9.]+"));
         Address own = bind.orElse(new Address(isLocal ? "127.0.0.1" : "0.0.0.0", 0));
         return security.guard(RSocketGossip.cluster(cluster))

@@ -9,13 +9,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 import reactor.core.publisher.Mono;
 
@@ -24,71 +19,58 @@ final class SecurityOptions {
 
     private static final Duration READ_LIMIT = Duration.ofSeconds(20);
 
-    @ArgGroup(exclusive = false)
-    private @Nullable PemFiles pem;
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:GOSSIP_TLS_CERT}",
+            description = "Certificate of this node in PEM format, followed by intermediate certificates"
+                    + " (default: $GOSSIP_TLS_CERT).")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            defaultValue = "${env:GOSSIP_TLS_KEY}",
+            description = "Private key in PEM format (default: $GOSSIP_TLS_KEY).")
+    private @Nullable Path privateKey;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            defaultValue = "${env:GOSSIP_TLS_CA}",
+            description = "Trusted authorities in PEM format (default: $GOSSIP_TLS_CA).")
+    private @Nullable Path authorities;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
-            description = "File with the cluster key, which all members need.")
+            defaultValue = "${env:GOSSIP_SECRET_FILE}",
+            description = "File with the cluster key, which all members need (default: $GOSSIP_SECRET_FILE).")
     private @Nullable Path secret;
 
     private boolean looksLikeSeveralKeys;
 
-    /** The three PEM files, which must be given together. */
-    private static final class PemFiles {
-
-        @Option(
-                names = "--tls-cert",
-                required = true,
-                paramLabel = "FILE",
-                description = "Certificate of this node in PEM format, followed by intermediate certificates.")
-        private Path certificate = Path.of("");
-
-        @Option(names = "--tls-key", required = true, paramLabel = "FILE", description = "Private key in PEM format.")
-        private Path key = Path.of("");
-
-        @Option(
-                names = "--tls-ca",
-                required = true,
-                paramLabel = "FILE",
-                description = "Trusted authorities in PEM format.")
-        private Path authorities = Path.of("");
-
-        private Tls tls() {
-            return Tls.pem(certificate, key, authorities);
+    /** Returns the settings for the three PEM files; empty if none of them is given. */
+    private Optional<Tls> tls() {
+        if (certificate == null && privateKey == null && authorities == null) {
+            return Optional.empty();
         }
-    }
-
-    /** Takes the files that no option has named from environment variables. */
-    void completeFrom(Map<String, String> environment) {
-        if (secret == null && environment.containsKey("GOSSIP_SECRET_FILE")) {
-            if (environment.get("GOSSIP_SECRET_FILE").isEmpty()) {
-                throw new IllegalArgumentException("GOSSIP_SECRET_FILE is empty; name a file, or unset it");
-            }
-            secret = Path.of(environment.get("GOSSIP_SECRET_FILE"));
+        if (certificate == null || privateKey == null || authorities == null) {
+            throw new IllegalArgumentException("TLS needs all of --tls-cert, --tls-key and --tls-ca, or of their"
+                    + " variables GOSSIP_TLS_CERT, GOSSIP_TLS_KEY and GOSSIP_TLS_CA");
         }
-        List<Path> files = Stream.of("GOSSIP_TLS_CERT", "GOSSIP_TLS_KEY", "GOSSIP_TLS_CA")
-                .map(environment::get)
-                .filter(Objects::nonNull)
-                .map(Path::of)
-                .toList();
-        if (pem == null && !files.isEmpty()) {
-            if (files.size() < 3) {
-                throw new IllegalArgumentException("GOSSIP_TLS_CERT, GOSSIP_TLS_KEY and GOSSIP_TLS_CA belong together");
-            }
-            pem = new PemFiles();
-            pem.certificate = files.get(0);
-            pem.key = files.get(1);
-            pem.authorities = files.get(2);
-        }
+        return Optional.of(Tls.pem(certificate, privateKey, authorities));
     }
 
     /** Adds the given certificates and key to a node. Throws {@link IllegalArgumentException} if they are unusable. */
     RSocketGossip guard(RSocketGossip node) {
-        RSocketGossip encrypted = pem == null ? node : node.tls(pem.tls());
+        RSocketGossip encrypted = tls().map(node::tls).orElse(node);
         if (secret == null) {
             return encrypted;
+        }
+        if (secret.toString().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--secret-file or GOSSIP_SECRET_FILE is empty; name a file, or unset it");
         }
         String key = read(secret);
         looksLikeSeveralKeys = key.contains(",") || key.strip().contains("\n");
@@ -119,8 +101,7 @@ final class SecurityOptions {
 
     /** Returns the first name in the certificate, or empty without a certificate. Fails as {@link #guard} does. */
     Optional<String> certifiedName() {
-        return Optional.ofNullable(pem)
-                .map(files -> Mono.from(files.tls().credentials()).block(READ_LIMIT))
+        return tls().map(files -> Mono.from(files.credentials()).block(READ_LIMIT))
                 .map(Credentials::names)
                 .flatMap(names -> names.stream().findFirst());
     }

@@ -277,6 +277,27 @@ class DoctorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "doctor 127.0.0.1:1, GOSSIP_SECRET_FILE, '', GOSSIP_SECRET_FILE is empty",
+        "doctor 127.0.0.1:1, GOSSIP_TLS_CA, ca.crt, TLS needs all of",
+        "doctor 127.0.0.1:1 --tls-key k --tls-ca a, GOSSIP_TLS_CERT, of-variable, of-variable cannot be read",
+        "doctor 127.0.0.1:1 --secret-file of-option, GOSSIP_SECRET_FILE, of-variable, of-option cannot be read",
+        "node --name a --bind 127.0.0.1:0, GOSSIP_SECRET_FILE, of-variable, of-variable cannot be read"
+    })
+    @Tag("slow")
+    void variableStandsInForItsSecurityOption(String arguments, String variable, String value, String message)
+            throws IOException, InterruptedException {
+        ProcessBuilder command = ChildJvm.of(Main.class, List.of(), arguments.split(" ", -1));
+        command.environment().put(variable, value);
+
+        Process process = command.redirectErrorStream(true).start();
+        process.getOutputStream().close();
+
+        assertThat(process.inputReader().lines()).anyMatch(line -> line.contains(message));
+        assertThat(process.waitFor()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
     @CsvSource({"shop, shop", "'', gossip"})
     @Tag("slow")
     void variablesOfTheOtherCommandsApply(String variable, String cluster) throws IOException, InterruptedException {
