@@ -10,7 +10,6 @@ import java.util.function.BiPredicate;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.retry.Retry;
 
 /**
  * Immutable settings for mutual TLS 1.2 or 1.3 between members. Each method returns a changed copy.
@@ -39,10 +38,6 @@ public record Tls(
         Duration replaceWithin,
         Duration warnBefore) {
 
-    /** Retries once after a second, since the certificate and the key are not replaced at the same moment. */
-    private static final Retry WHILE_FILES_CHANGE =
-            Retry.fixedDelay(1, Duration.ofSeconds(1)).onRetryExhaustedThrow((retry, last) -> last.failure());
-
     public Tls {
         requirePositive("reloadEvery", reloadEvery, "10 s");
         requirePositive("replaceWithin", replaceWithin, "10 min");
@@ -66,8 +61,7 @@ public record Tls(
      */
     public static Tls pem(Path certificate, Path key, Path authorities) {
         return from(Mono.fromCallable(() -> Pem.credentials(certificate, key, authorities))
-                .subscribeOn(Schedulers.boundedElastic())
-                .retryWhen(WHILE_FILES_CHANGE));
+                .subscribeOn(Schedulers.boundedElastic()));
     }
 
     /** Uses the credentials of these key stores, which do not change: see {@link Credentials#of}. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** Tests reading PEM files in the formats of various tools. */
 class PemTest {
@@ -90,6 +92,21 @@ class PemTest {
                 .hasMessageContaining("tls.key holds no private key for its certificate");
         assertThatThrownBy(() -> read(bundle, bundle.getCertificatePEM()))
                 .hasMessageContaining("tls.key holds no private key in PEM format");
+    }
+
+    @Test
+    void halfReplacedFilesFailOneReadingAndTheNextOneSucceeds() throws Exception {
+        X509Bundle renewed = issued(Algorithm.ecp256);
+        Path certificate = file("tls.crt", renewed.getCertificatePEM());
+        Path key = file("tls.key", shared(Algorithm.ecp256).getPrivateKeyPEM());
+        Mono<Credentials> reading =
+                Mono.from(Tls.pem(certificate, key, certificate).credentials());
+        Duration limit = Duration.ofSeconds(30);
+
+        assertThatThrownBy(() -> reading.block(limit)).hasMessageContaining("does not fit the certificate");
+        file("tls.key", renewed.getPrivateKeyPEM());
+
+        assertThat(reading.map(Credentials::chain).block(limit)).containsExactly(renewed.getCertificate());
     }
 
     @ParameterizedTest
