@@ -1,12 +1,9 @@
 package io.fluxgossip.spring;
 
-import io.fluxgossip.GossipNode;
 import io.fluxgossip.rsocket.encryption.CredentialSource;
 import io.fluxgossip.rsocket.encryption.TlsOptions;
 import io.fluxgossip.rsocket.tls.Credentials;
 import io.fluxgossip.rsocket.tls.Tls;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +11,9 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 import reactor.core.publisher.Sinks;
-import reactor.util.Logger;
-import reactor.util.Loggers;
 
 /** Reads credentials and options from an SSL bundle of Spring Boot, again each time that the bundle is reloaded. */
 final class BundleCredentials {
-
-    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private BundleCredentials() {}
 
@@ -54,28 +47,11 @@ final class BundleCredentials {
             throw new IllegalArgumentException(
                     "the SSL bundle must have a keystore, for this node, and a truststore, for its peers");
         }
-        return Credentials.of(chosen(own, bundle), password(bundle), trusted);
-    }
-
-    /** Only the key that the bundle names, if it does. */
-    private static KeyStore chosen(KeyStore own, SslBundle bundle) {
+        bundle.getKey().assertContainsAlias(own);
         String alias = bundle.getKey().getAlias();
-        try {
-            if (alias == null || !own.isKeyEntry(alias)) {
-                if (alias != null) {
-                    LOG.warn("the key store has no key '{}', which the SSL bundle names; its only key is used", alias);
-                }
-                return own;
-            }
-            KeyStore one = KeyStore.getInstance(KeyStore.getDefaultType());
-            one.load(null, null);
-            char[] password = password(bundle);
-            one.setKeyEntry(alias, own.getKey(alias, password), password, own.getCertificateChain(alias));
-            return one;
-        } catch (GeneralSecurityException | IOException unreadable) {
-            throw new IllegalArgumentException(
-                    "the key '" + alias + "' of the SSL bundle cannot be read: " + unreadable.getMessage(), unreadable);
-        }
+        return alias == null || alias.isEmpty()
+                ? Credentials.of(own, password(bundle), trusted)
+                : Credentials.of(own, alias, password(bundle), trusted);
     }
 
     private static char[] password(SslBundle bundle) {

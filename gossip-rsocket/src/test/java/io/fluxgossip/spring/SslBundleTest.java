@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslBundleRegistry;
@@ -127,6 +128,16 @@ class SslBundleTest {
                 assertThatAPeerMeets(context.getBean(GossipNode.class), named.getValue());
             }
         });
+    }
+
+    @Test
+    void aliasThatTheKeyStoreLacksFailsTheStart() {
+        SslBundle misnamed = SslBundle.of(bundle(OLD).getStores(), SslBundleKey.of(null, "absent"));
+        Applications.shop()
+                .withBean(SslBundleRegistrar.class, () -> registry -> registry.registerBundle("misnamed", misnamed))
+                .withPropertyValues("fluxgossip.ssl.bundle=misnamed")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("does not contain alias 'absent'"));
     }
 
     @Test

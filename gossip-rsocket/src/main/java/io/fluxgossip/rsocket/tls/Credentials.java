@@ -45,12 +45,30 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
      */
     public static Credentials of(KeyStore own, char[] password, KeyStore trusted) {
         try {
-            String alias = aliasOfOnlyKey(own);
-            PrivateKey key = (PrivateKey) own.getKey(alias, password);
-            return new Credentials(key, certificates(own.getCertificateChain(alias)), authorities(trusted));
-        } catch (GeneralSecurityException unreadable) {
-            throw new IllegalArgumentException("the key store cannot be read: " + unreadable.getMessage(), unreadable);
+            return of(own, aliasOfOnlyKey(own), password, trusted);
+        } catch (GeneralSecurityException failure) {
+            throw unreadable(failure);
         }
+    }
+
+    /**
+     * Reads credentials as {@link #of(KeyStore, char[], KeyStore)} does, from a store that may have several keys.
+     *
+     * @param alias the name of the private key in {@code own}
+     */
+    public static Credentials of(KeyStore own, String alias, char[] password, KeyStore trusted) {
+        try {
+            if (!(own.getKey(alias, password) instanceof PrivateKey key)) {
+                throw new IllegalArgumentException("the key store has no private key '" + alias + "'");
+            }
+            return new Credentials(key, certificates(own.getCertificateChain(alias)), authorities(trusted));
+        } catch (GeneralSecurityException failure) {
+            throw unreadable(failure);
+        }
+    }
+
+    private static IllegalArgumentException unreadable(GeneralSecurityException failure) {
+        return new IllegalArgumentException("the key store cannot be read: " + failure.getMessage(), failure);
     }
 
     private static String aliasOfOnlyKey(KeyStore store) throws GeneralSecurityException {
