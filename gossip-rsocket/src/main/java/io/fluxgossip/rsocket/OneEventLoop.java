@@ -46,8 +46,12 @@ final class OneEventLoop implements LoopResources {
     /** Takes the loop with the fewest users. {@code group.next()} would skip some, since Netty also calls it. */
     OneEventLoop() {
         synchronized (OneEventLoop.class) {
-            shared = currentOrNew();
-            group = shared.onServer(DEFAULT_NATIVE);
+            try {
+                shared = currentOrNew();
+                group = shared.onServer(DEFAULT_NATIVE);
+            } catch (LinkageError error) { // Reactor Netty 1.3 on Netty 4.1 fails here first.
+                throw NettyVersions.incompatible(error.toString(), error);
+            }
             loop = (EventLoop) StreamSupport.stream(group.spliterator(), /* parallel= */ false)
                     .min(Comparator.comparingInt(one -> Collections.frequency(LOOP_OF_EACH_USER, one)))
                     .orElseThrow();
