@@ -3,15 +3,19 @@ package io.fluxgossip.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +74,22 @@ class GuideOutsideKubernetesTest {
                 assertThat(block(language)).contains("\nStateDirectory=shop\n").doesNotContain("STORAGE");
                 assertThat(folder.resolve("state/shop")).isNotEmptyDirectory();
             }
+        }
+    }
+
+    @Test
+    void seedFileInUtf16IsRefusedForItsEncoding(@TempDir Path folder) throws IOException {
+        try (GuideDeployment shop = new GuideDeployment(folder)) {
+            Files.writeString(folder.resolve("shop.seeds"), "127.0.0.1:7400\r\n", StandardCharsets.UTF_16);
+            shop.compile(List.of(block("java").replace("/etc/", "")));
+
+            shop.launch(0, Map.of(), "--fluxgossip.bind=127.0.0.1:7400");
+
+            Await.until(
+                    () -> "the log names the encoding: " + shop.logs(),
+                    Duration.ofSeconds(90),
+                    () -> shop.logs().contains("shop.seeds is not text in UTF-8"));
+            assertThat(shop.logs()).doesNotContain("\0");
         }
     }
 
