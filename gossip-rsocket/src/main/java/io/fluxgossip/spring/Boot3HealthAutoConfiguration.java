@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
  */
 @AutoConfiguration(after = GossipAutoConfiguration.class)
 @ConditionalOnClass(name = Boot3HealthAutoConfiguration.INDICATOR)
-@ConditionalOnBean({GossipNode.class, GossipProperties.class})
+@ConditionalOnBean({GossipNode.class, GossipAutoConfiguration.class})
 @ConditionalOnMissingBean(name = Boot3HealthAutoConfiguration.BEAN)
 @ConditionalOnExpression("${management.health.gossip.enabled:${management.health.defaults.enabled:true}}")
 final class Boot3HealthAutoConfiguration {

@@ -25,12 +25,7 @@ import org.springframework.util.unit.DataSize;
 /** Applies the properties to the settings of a node one by one, so that an error names the property. */
 record ConfiguredNode(RSocketGossip node) {
 
-    static ConfiguredNode of(
-            String cluster,
-            GossipProperties settings,
-            NodeProperties further,
-            boolean areSeedsOfDns,
-            SslBundles bundles) {
+    static ConfiguredNode of(String cluster, GossipProperties settings, boolean areSeedsOfDns, SslBundles bundles) {
         ConfiguredNode begun = new ConfiguredNode(checked("cluster", cluster, () -> RSocketGossip.cluster(cluster)))
                 .node("name", settings.name(), NodeSpec::name)
                 .node(
@@ -46,12 +41,12 @@ record ConfiguredNode(RSocketGossip node) {
                         settings.interval(),
                         (spec, every) -> spec.detection(Detection.probing().every(every)))
                 .node("join-timeout", settings.joinTimeout(), NodeSpec::joinWithin)
-                .node("join-unanswered-timeout", further.joinUnansweredTimeout(), NodeSpec::joinUnansweredWithin)
-                .node("expected-members", further.expectedMembers(), NodeSpec::expectedMembers)
-                .node("heap-budget", further.heapBudget(), (spec, size) -> spec.heapBudget(size.toBytes()))
-                .node("fail-after-refusing", further.failAfterRefusing(), NodeSpec::failAfterRefusing)
+                .node("join-unanswered-timeout", settings.joinUnansweredTimeout(), NodeSpec::joinUnansweredWithin)
+                .node("expected-members", settings.expectedMembers(), NodeSpec::expectedMembers)
+                .node("heap-budget", settings.heapBudget(), (spec, size) -> spec.heapBudget(size.toBytes()))
+                .node("fail-after-refusing", settings.failAfterRefusing(), NodeSpec::failAfterRefusing)
                 .node("tags", settings.tags(), NodeSpec::tags)
-                .node("zone", further.zone(), NodeSpec::zone)
+                .node("zone", settings.zone(), NodeSpec::zone)
                 .node("storage", settings.storage(), (spec, in) -> spec.storage(storage(in, settings.name())))
                 .socket("bind", settings.bind(), (spec, at) -> spec.withBind(Address.parse(at)))
                 .socket("advertise", settings.advertise(), (spec, at) -> spec.withAdvertised(Address.parse(at)));

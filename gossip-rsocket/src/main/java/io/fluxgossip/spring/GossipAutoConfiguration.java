@@ -46,7 +46,7 @@ import reactor.util.Loggers;
 @AutoConfiguration(after = SslAutoConfiguration.class, before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(OnNodeRequiredCondition.class)
 @Import({MisspeltSettings.class, GossipLifecycleAutoConfiguration.class})
-@EnableConfigurationProperties({GossipProperties.class, NodeProperties.class, TopicProperties.class})
+@EnableConfigurationProperties({GossipProperties.class, TopicProperties.class})
 public final class GossipAutoConfiguration {
 
     /** The name of the bean that opens topics. */
@@ -115,14 +115,13 @@ public final class GossipAutoConfiguration {
         @Bean(destroyMethod = "close")
         GossipNode gossipNode(
                 GossipProperties settings,
-                NodeProperties further,
                 Environment environment,
                 SslBundles bundles,
                 ObjectProvider<MeterRegistry> meters,
                 ObjectProvider<ObservationRegistry> observations,
                 ObjectProvider<GossipCustomizer> customizers,
                 BeanFactory beans) {
-            if (!further.enabled() || isTrainingRun()) {
+            if (!settings.enabled() || isTrainingRun()) {
                 return local(settings, meters);
             }
             String application = environment.getProperty("spring.application.name", "");
@@ -135,17 +134,17 @@ public final class GossipAutoConfiguration {
             }
 
             Optional<String> keyMistake = MissingKeys.find(settings.keys(), environment);
-            if (keyMistake.isPresent() && further.strict()) {
+            if (keyMistake.isPresent() && settings.strict()) {
                 throw new InvalidConfigurationPropertyValueException(
                         "fluxgossip.strict", true, keyMistake.orElseThrow());
             }
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
-            RSocketGossip node = ConfiguredNode.of(cluster, settings, further, areSeedsOfDns, bundles)
-                    .node();
-            if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings, further, environment)) {
+            RSocketGossip node =
+                    ConfiguredNode.of(cluster, settings, areSeedsOfDns, bundles).node();
+            if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings, environment)) {
                 node = node.node(spec -> spec.joinWithin(LOCAL_JOIN).joinUnansweredWithin(LOCAL_UNANSWERED));
             }
-            if (further.strict()) {
+            if (settings.strict()) {
                 node = node.node(NodeSpec::strict);
             }
             MeterRegistry registry = meters.getIfUnique();

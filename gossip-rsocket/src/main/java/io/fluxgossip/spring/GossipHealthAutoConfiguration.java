@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Bean;
 /** Adds the health indicator {@code gossip}. */
 @AutoConfiguration(after = GossipAutoConfiguration.class)
 @ConditionalOnClass(ReactiveHealthIndicator.class)
-@ConditionalOnBean({GossipNode.class, GossipProperties.class})
+@ConditionalOnBean({GossipNode.class, GossipAutoConfiguration.class})
 @ConditionalOnEnabledHealthIndicator("gossip")
 public final class GossipHealthAutoConfiguration {
 

@@ -32,11 +32,27 @@ import org.springframework.util.unit.DataSize;
  *     Cloud.
  * @param features Name of a topic with feature flags, which becomes the default provider of OpenFeature.
  * @param caches Whether an eviction from a cache applies to the caches of all instances.
+ * @param joinUnansweredTimeout Time after which this node begins a new cluster if most of its seeds do not answer or
+ *     cannot be resolved: 2 minutes by default, or join-timeout if that is not 10 seconds.
+ * @param expectedMembers Number of nodes that have to be connected before they begin a cluster. Replaces both times.
+ * @param enabled Whether the node uses the network and the disk. Without them, topics work locally.
+ * @param heapBudget Heap that the entries of all topics may take: two thirds of the largest heap by default.
+ * @param failAfterRefusing Time for which the address of a member must refuse connections before the member has failed:
+ *     4.5 intervals by default.
+ * @param evictOnCachePut Whether a method with CachePut evicts its key from the caches of the other instances.
+ * @param strict Whether mistakes of a deployment are refused instead of reported: unreadable values, another kind of
+ *     topic, a missing cluster key, and an update of a value that another member owns.
+ * @param discoveryFollowsReadiness Whether this instance is offered to other members only while it accepts traffic.
+ * @param discoveryHost Host under which other members reach the web server of this instance: by default that
+ *     of the node, or a specific server.address.
+ * @param discoveryPort Port under which other members reach the web server, if it is not the one that it listens on.
+ * @param waitUntilReady Whether runners and traffic wait until the topic beans hold the entries of the other members.
+ * @param zone Availability zone or site of this node. If all nodes have one, a write crosses into each other zone once.
  * @param ssl TLS between members.
  * @param socket Limits of connections.
  */
 @ConfigurationProperties("fluxgossip")
-public record GossipProperties(
+record GossipProperties(
         @Nullable String cluster,
         @Nullable String name,
         @DefaultValue("127.0.0.1:0") String bind,
@@ -51,20 +67,42 @@ public record GossipProperties(
         @DefaultValue("true") boolean discovery,
         @Nullable String features,
         @DefaultValue("false") boolean caches,
+        @Nullable Duration joinUnansweredTimeout,
+        @Nullable Integer expectedMembers,
+        @DefaultValue("true") boolean enabled,
+        @Nullable DataSize heapBudget,
+        @Nullable Duration failAfterRefusing,
+        @DefaultValue("true") boolean evictOnCachePut,
+        @DefaultValue("false") boolean strict,
+        @DefaultValue("true") boolean discoveryFollowsReadiness,
+        @Nullable String discoveryHost,
+        @Nullable Integer discoveryPort,
+        @DefaultValue("true") boolean waitUntilReady,
+        @Nullable String zone,
         @DefaultValue Ssl ssl,
         @DefaultValue Socket socket) {
 
-    public GossipProperties {
+    GossipProperties {
         seeds = seeds == null || seeds.isEmpty() ? null : seeds;
         seedsDns = seedsDns == null || seedsDns.isBlank() ? null : seedsDns;
-        Stream.of(cluster, name, bind, advertise, seedsDns, seeds == null ? null : String.join(",", seeds))
+        // Kubernetes gives an empty text for a label that a pod lacks.
+        zone = zone == null || zone.isBlank() ? null : zone;
+        Stream.of(cluster, name, bind, advertise, zone, seedsDns, seeds == null ? null : String.join(",", seeds))
                 .filter(text -> text != null && text.contains("${"))
                 .findFirst()
                 .ifPresent(GossipProperties::failUnresolved);
+        // Only an IPv6 address has colons, and it has at least two.
+        if (discoveryHost != null && !discoveryHost.strip().matches("[^:/\\s]*|\\[?[\\w.%]*(:[\\w.%]*){2,}]?")) {
+            throw new IllegalArgumentException(
+                    "fluxgossip.discovery-host must be a host without a scheme or a port, was " + discoveryHost);
+        }
+        if (discoveryPort != null && (discoveryPort < 1 || discoveryPort > 65_535)) {
+            throw new IllegalArgumentException("fluxgossip.discovery-port must be 1 to 65535, was " + discoveryPort);
+        }
     }
 
     /** Spring takes a placeholder that it does not know as a text. */
-    static void failUnresolved(String text) {
+    private static void failUnresolved(String text) {
         throw new IllegalArgumentException(
                 "unresolved placeholder in '" + text + "'; define the property or export the environment variable");
     }
@@ -76,7 +114,7 @@ public record GossipProperties(
      *     connections are not encrypted.
      * @param optional Whether peers without TLS are accepted as well, while a running cluster changes to TLS.
      */
-    public record Ssl(
+    record Ssl(
             @Nullable String bundle, @DefaultValue("false") boolean optional) {}
 
     /**
@@ -88,7 +126,7 @@ public record GossipProperties(
      * @param connectTimeout Longest time for connecting to a peer.
      * @param bounds Resource limits for each peer, by their name.
      */
-    public record Socket(
+    record Socket(
             @DefaultValue("1MB") DataSize maxMessageSize,
             @DefaultValue("30s") Duration keepAlive,
             @DefaultValue("90s") Duration keepAliveTimeout,

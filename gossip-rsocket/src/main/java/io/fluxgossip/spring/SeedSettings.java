@@ -58,11 +58,11 @@ final class SeedSettings {
     }
 
     /** Whether this node is one of its seeds, all are on the loopback interface, and no limit for joining is set. */
-    static boolean areOnThisMachine(GossipProperties settings, NodeProperties further, Environment environment) {
+    static boolean areOnThisMachine(GossipProperties settings, Environment environment) {
         List<String> seeds = Objects.requireNonNullElse(settings.seeds(), List.of());
         return seeds.stream().allMatch(seed -> LOOPBACK.matcher(seed).matches())
                 && seeds.contains(settings.bind())
-                && further.joinUnansweredTimeout() == null
+                && settings.joinUnansweredTimeout() == null
                 && !environment.containsProperty(JOIN_TIMEOUT);
     }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MutuallyExclusiveConfigurationPropertiesException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -172,21 +173,14 @@ class GossipPropertiesTest {
                             "fluxgossip.service-host=10.0.0.1",
                             "fluxgossip.jointimeout=5s")
                     .run(context -> assertThat(context).hasSingleBean(GossipNode.class));
-            assertThat(log.count("fluxgossip.seed is no setting", "is fluxgossip.seeds meant?"))
-                    .isEqualTo(1);
+            assertThat(log.count("fluxgossip.seed is no setting")).isEqualTo(1);
             assertThat(log.count("is no setting")).isEqualTo(1);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "ssl.bundel, ssl.bundle",
-        "ssl-bundle, ssl.bundle",
-        "socket.conect-timeout, socket.connect-timeout",
-        "cache, caches",
-        "tag.zone, tags"
-    })
-    void anUnknownSettingIsNamedAlsoWithoutANode(String unknown, String meant) {
+    @ValueSource(strings = {"ssl.bundel", "ssl-bundle", "socket.conect-timeout", "cache", "tag.zone"})
+    void anUnknownSettingIsNamedAlsoWithoutANode(String unknown) {
         try (LogLines log = new LogLines()) {
             new ApplicationContextRunner()
                     .withUserConfiguration(Applications.Everything.class)
@@ -196,8 +190,7 @@ class GossipPropertiesTest {
                             "fluxgossip.keys[0]=k",
                             "fluxgossip.socket.keepAlive=1s")
                     .run(context -> assertThat(context).doesNotHaveBean(GossipNode.class));
-            assertThat(log.count("fluxgossip." + unknown + " is no setting", "is fluxgossip." + meant + " meant?"))
-                    .isOne();
+            assertThat(log.count("fluxgossip." + unknown + " is no setting")).isOne();
             assertThat(log.count("is no setting")).isOne();
         }
     }

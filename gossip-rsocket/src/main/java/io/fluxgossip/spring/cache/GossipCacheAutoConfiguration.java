@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.spring.GossipAutoConfiguration;
-import io.fluxgossip.spring.GossipProperties;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
@@ -38,7 +37,7 @@ import reactor.util.Loggers;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration",
             "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration"
         })
-@ConditionalOnBean({GossipNode.class, GossipProperties.class})
+@ConditionalOnBean({GossipNode.class, GossipAutoConfiguration.class})
 @ConditionalOnProperty("fluxgossip.caches")
 @ConditionalOnExpression("!'${spring.cache.type:}'.equalsIgnoreCase('none')")
 public final class GossipCacheAutoConfiguration {

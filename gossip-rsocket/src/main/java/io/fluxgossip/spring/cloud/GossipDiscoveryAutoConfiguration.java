@@ -2,7 +2,6 @@ package io.fluxgossip.spring.cloud;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.spring.GossipAutoConfiguration;
-import io.fluxgossip.spring.GossipProperties;
 import io.fluxgossip.spring.ShutdownStep;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,6 +19,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -45,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @AutoConfiguration(after = GossipAutoConfiguration.class)
 @ConditionalOnClass({ReactiveDiscoveryClient.class, JsonMapper.class})
-@ConditionalOnBean({GossipNode.class, GossipProperties.class})
+@ConditionalOnBean({GossipNode.class, GossipAutoConfiguration.class})
 @ConditionalOnProperty(name = "fluxgossip.discovery", matchIfMissing = true)
 public final class GossipDiscoveryAutoConfiguration {
 
@@ -77,7 +78,7 @@ public final class GossipDiscoveryAutoConfiguration {
 
         @Bean
         ApplicationListener<WebServerInitializedEvent> gossipOffer(
-                Services services, GossipNode node, GossipProperties settings, Environment environment) {
+                Services services, GossipNode node, Environment environment) {
             return server -> {
                 boolean isForManagement = server.getApplicationContext().getServerNamespace() != null;
                 String name = environment.getProperty("spring.application.name", "");
@@ -87,7 +88,9 @@ public final class GossipDiscoveryAutoConfiguration {
                             "fluxgossip.discovery-port",
                             Integer.class,
                             server.getWebServer().getPort());
-                    Map<String, String> metadata = new TreeMap<>(settings.tags());
+                    Map<String, String> metadata = new TreeMap<>(Binder.get(environment)
+                            .bind("fluxgossip.tags", Bindable.mapOf(String.class, String.class))
+                            .orElseGet(Map::of));
                     Optional.ofNullable(environment.getProperty("spring.cloud.loadbalancer.zone"))
                             .ifPresent(zone -> metadata.putIfAbsent("zone", zone));
                     services.offer(name, host, port, isEncrypted(environment), metadata);

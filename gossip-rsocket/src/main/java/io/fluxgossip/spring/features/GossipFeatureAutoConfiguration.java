@@ -5,7 +5,6 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.spring.GossipAutoConfiguration;
-import io.fluxgossip.spring.GossipProperties;
 import io.fluxgossip.spring.settings.StalenessSettings;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
@@ -15,13 +14,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import reactor.core.publisher.Flux;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Registers a topic as the default provider of OpenFeature. */
 @AutoConfiguration(after = GossipAutoConfiguration.class)
 @ConditionalOnClass({OpenFeatureAPI.class, JsonMapper.class})
-@ConditionalOnBean({GossipNode.class, GossipProperties.class})
+@ConditionalOnBean({GossipNode.class, GossipAutoConfiguration.class})
 @ConditionalOnProperty("fluxgossip.features")
 public final class GossipFeatureAutoConfiguration {
 
@@ -29,11 +29,11 @@ public final class GossipFeatureAutoConfiguration {
     @Bean(destroyMethod = "shutdown")
     FeatureProvider gossipFeatureProvider(
             GossipNode node,
-            GossipProperties settings,
+            Environment environment,
             ObjectProvider<Topic<String, String>> textTopics,
             ObjectProvider<Topic<String, ?>> topics,
             ObjectProvider<StalenessSettings> staleness) {
-        String name = String.valueOf(settings.features());
+        String name = environment.getRequiredProperty("fluxgossip.features");
         GossipFeatureProvider plain = find(textTopics, name)
                 .map(GossipFeatureProvider::ofTexts)
                 .orElseGet(() -> GossipFeatureProvider.ofValues(
