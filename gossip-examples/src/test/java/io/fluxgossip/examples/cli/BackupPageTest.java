@@ -120,7 +120,7 @@ class BackupPageTest {
 
     @Test
     void restoreForAnotherClusterThanThatOfTheEnvironmentWarns() throws Exception {
-        shell("gossip store a.mv --restore < /dev/null");
+        shell("echo '{\"topic\":\"t\",\"key\":\"k\",\"value\":\"v\"}' | gossip store a.mv --restore");
 
         assertThat(folder.resolve("err"))
                 .content()
