@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Fails the start of a node whose versions of Netty and Reactor cannot work together. Otherwise, with a mix of Netty 4.1
- * and 4.2, nodes would start but never connect. A {@link LinkageError} would let the start time out, since Reactor
+ * Fails the start of a node whose versions of Netty and Reactor cannot work together. Otherwise, with a mix of Netty
+ * 4.1 and 4.2, nodes would start but never connect. A {@link LinkageError} would let the start time out, since Reactor
  * throws it on the current thread instead of passing it to the subscriber.
  */
 final class NettyVersions {

@@ -51,8 +51,8 @@ final class UnknownProperties {
 
     /**
      * Spring's check for unbound properties, which also records where each setting is defined. Spring reports a setting
-     * as unbound if its value is empty or invalid, and also a variable such as {@code FLUXGOSSIP_JOIN_TIMEOUT}, which it
-     * binds to {@code join-timeout} but lists as {@code join.timeout}.
+     * as unbound if its value is empty or invalid, and also a variable such as {@code FLUXGOSSIP_JOIN_TIMEOUT}, which
+     * it binds to {@code join-timeout} but lists as {@code join.timeout}.
      */
     private static final class UnboundCheck extends NoUnboundElementsBindHandler {
 
