@@ -1,7 +1,7 @@
 package io.fluxgossip.model;
 
 /**
- * Thrown by {@code GossipNode.leave(Duration)} if the node has left before all other members held what it
+ * Thrown by {@code leave} or {@code close} if the node has left before all other members held what it
  * held.
  */
 public final class NotHandedOverException extends GossipException {

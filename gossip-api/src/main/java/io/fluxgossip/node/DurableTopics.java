@@ -3,6 +3,7 @@ package io.fluxgossip.node;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.journal.JournalContent;
@@ -13,20 +14,23 @@ import io.fluxgossip.node.journal.SharedAllowance;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.journal.WatchedJournal;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.node.member.Members;
+import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -69,6 +73,13 @@ final class DurableTopics {
     private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
 
     private final OutdatedTopics outdatedTopics = new OutdatedTopics();
+    private final boolean hasStoredEntries;
+
+    /** How the journal has lost records; null if it has not, or all open topics have been refilled since. */
+    private @Nullable String loss;
+
+    /** The open topics that wait for a holder after that loss. */
+    private final Set<String> unrefilled = new HashSet<>();
 
     DurableTopics(
             Loop loop,
@@ -82,6 +93,8 @@ final class DurableTopics {
         this.healthMonitor = healthMonitor;
         this.meters = meters;
         Storage.Journal opened = contents.journal();
+        this.hasStoredEntries = contents.hasEntries();
+        this.loss = opened == null ? null : opened.loss().orElse(null);
         this.journal = opened == null ? null : new WatchedJournal(opened, loop);
         this.storedTopics =
                 journal == null ? null : new StoredTopics(loop, journal, contents, () -> members.presentCount() == 0);
@@ -151,34 +164,49 @@ final class DurableTopics {
         return deleted;
     }
 
-    /**
-     * Returns the supplier of the signal that the result of a write waits for; null if the topic is not durable. If the
-     * topic syncs each write, the signal completes when all writes so far are stored. Otherwise it completes as soon as
-     * the journal does not lag too far behind. Called from any thread.
-     */
+    /** Returns what the writes to a topic need of the journal; null if it is not durable. Called from any thread. */
     @Nullable
-    Supplier<Mono<Void>> journalBarrier(TopicConfig config) {
+    JournalBarrier journalBarrier(TopicConfig config) {
         Fsync fsync = config.fsync();
         if (fsync == null) {
             return null;
         }
-        return fsync.isEachWrite() ? () -> whenStored(config.name()) : () -> whenKeepingUp(config.name());
+        String topic = config.name();
+        return new JournalBarrier(
+                () -> Optional.ofNullable(writers.get(topic)).ifPresent(JournalWriter::requireWorking),
+                fsync.isEachWrite() ? () -> whenStored(topic) : () -> whenKeepingUp(topic));
     }
 
-    /** Completes when all writes so far are stored, also if the topic has been closed meanwhile. */
+    /**
+     * Completes when all writes so far are stored, also if the topic has been closed meanwhile. If the storage has
+     * answered at once, as a simulated one does, the caller's own thread emits the result.
+     */
     private Mono<Void> whenStored(String topic) {
-        return Mono.<Void>create(sink -> loop.background().run(() -> {
-                    JournalWriter writer = writers.get(topic);
-                    JournalWriter.FinalState closedWriter = closedWriters.get(topic);
-                    if (writer != null) {
-                        writer.awaitStored(sink);
-                    } else if (closedWriter != null) {
-                        closedWriter.stored().subscribe(null, sink::error, sink::success);
-                    } else {
-                        sink.success(); // The topic has been stored and then dropped.
-                    }
-                }))
-                .publishOn(loop.delivery());
+        return Mono.defer(() -> {
+            OneTimeSignal stored = new OneTimeSignal();
+            loop.background().run(() -> awaitStored(topic, stored));
+            return stored.hasHappened() && !loop.isWithin()
+                    ? stored.asMono()
+                    : stored.asMono().publishOn(loop.delivery());
+        });
+    }
+
+    private void awaitStored(String topic, OneTimeSignal stored) {
+        JournalWriter writer = writers.get(topic);
+        JournalWriter.FinalState closedWriter = closedWriters.get(topic);
+        if (writer != null) {
+            writer.awaitStored(stored);
+        } else if (closedWriter != null) {
+            closedWriter.stored().subscribe(null, stored::fail, stored::complete);
+        } else {
+            stored.complete(); // The topic has been stored and then dropped.
+        }
+    }
+
+    /** Completes when the writes so far to all topics are stored. Called from any thread. */
+    Mono<Void> whenAllStored() {
+        return Mono.defer(() -> Mono.whenDelayError(
+                writers.keySet().stream().map(this::whenStored).toList()));
     }
 
     private Mono<Void> whenKeepingUp(String topic) {
@@ -222,6 +250,39 @@ final class DurableTopics {
                 reportHealth(config.name(), /* isStored= */ false);
             }
             meters.register(config.name(), writer);
+            reportLoss(config.name());
+        }
+    }
+
+    private void reportLoss(String topic) {
+        if (loss != null || hasStoredEntries) {
+            core.setStoreDamaged(topic, /* isDamaged= */ loss != null);
+        }
+        if (loss != null) {
+            unrefilled.add(topic);
+        }
+    }
+
+    /** Returns why a topic waits for a member that refills it; null if it does not. */
+    @Nullable
+    String lossIn(String topic) {
+        assert loop.isWithin();
+        return unrefilled.contains(topic) ? loss : null;
+    }
+
+    /** Ends a loss when all open topics have been refilled and stored. */
+    void onReady(String topic) {
+        assert loop.isWithin();
+        if (unrefilled.remove(topic) && unrefilled.isEmpty()) {
+            loss = null;
+            whenAllStored()
+                    .then(Objects.requireNonNull(journal).markRefilled())
+                    .subscribe(
+                            null,
+                            failure -> LOG.warn(
+                                    "{}: the refilled topics cannot be stored: {}",
+                                    loop.id().name(),
+                                    StorageException.reasonOf(failure)));
         }
     }
 
@@ -248,6 +309,7 @@ final class DurableTopics {
      */
     void afterClose(String topic, NodeId lastOrigin) {
         assert loop.isWithin();
+        unrefilled.remove(topic);
         JournalWriter writer = writers.remove(topic);
         if (writer != null && storedTopics != null) {
             storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor());

@@ -14,6 +14,7 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.node.merging.MergingTopicFactory;
+import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.node.pipeline.Pipeline;
 import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.settings.NodeSettings;
@@ -32,7 +33,6 @@ import io.fluxgossip.node.view.ViewEngine;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Replica;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -70,7 +70,7 @@ record TopicFactory(
             @Nullable JournalContent content,
             ReadyGate gate,
             boolean mayBeHeldBack,
-            @Nullable Supplier<Mono<Void>> journalBarrier,
+            @Nullable JournalBarrier journalBarrier,
             Mono<Void> leave) {
         Replica replica = content == null ? emptyReplica(spec) : content.replica();
 

@@ -4,6 +4,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.protocol.message.Message;
 import java.util.Objects;
+import java.util.Optional;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -42,6 +43,24 @@ public interface Storage {
          * @return the bytes that it takes
          */
         Mono<Integer> append(JournalRecord record, boolean forced);
+
+        /** Returns false if the disk is known to be so full that only deletes are likely to fit. It does not block. */
+        default boolean hasRoom() {
+            return true;
+        }
+
+        /**
+         * Returns how records were lost, at this start or an earlier one, and how an operator accepts that; empty if none
+         * were, or {@link #markRefilled} has been called since.
+         */
+        default Optional<String> loss() {
+            return Optional.empty();
+        }
+
+        /** Records that the journal has been filled from other members after a {@link #loss}. */
+        default Mono<Void> markRefilled() {
+            return Mono.empty();
+        }
 
         /** Forgets what is older than this generation of a topic, when all that was appended before is on the disk. */
         Mono<Void> forget(String topic, long olderThan);

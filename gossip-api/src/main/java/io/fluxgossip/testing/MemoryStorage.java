@@ -141,7 +141,7 @@ public final class MemoryStorage implements Storage {
         @Override
         public Mono<Integer> append(JournalRecord next, boolean isForced) {
             return call(() -> {
-                if (disk.full) {
+                if (disk.full && entriesOf(next).anyMatch(entry -> !entry.isTombstone())) {
                     throw new StorageException("nothing was appended", new IOException("no space left on the disk"));
                 }
                 int bytes = bytes(next);
@@ -155,11 +155,15 @@ public final class MemoryStorage implements Storage {
 
         private static int bytes(JournalRecord next) {
             return RECORD_BYTES
-                    + Stream.concat(next.state().delta().runs().stream(), next.state().beyondGaps().runs().stream())
-                            .map(Run::entries)
-                            .flatMap(List::stream)
+                    + entriesOf(next)
                             .mapToInt(entry -> entry.payloadBytes() + ENTRY_BYTES)
                             .sum();
+        }
+
+        private static Stream<io.fluxgossip.model.Entry> entriesOf(JournalRecord next) {
+            return Stream.concat(next.state().delta().runs().stream(), next.state().beyondGaps().runs().stream())
+                    .map(Run::entries)
+                    .flatMap(List::stream);
         }
 
         @Override
@@ -171,6 +175,13 @@ public final class MemoryStorage implements Storage {
                         return true;
                     })
                     .then();
+        }
+
+        @Override
+        public boolean hasRoom() {
+            synchronized (MemoryStorage.this) {
+                return !disk.full;
+            }
         }
 
         @Override

@@ -28,7 +28,7 @@ final class CompactCopy implements AutoCloseable {
         original = path.toRealPath();
         copy = pathOf(original);
         Files.deleteIfExists(copy);
-        Files.createFile(copy);
+        PrivateFiles.createIfMissing(copy);
         try {
             copyAccessRights();
             store = new MVStore.Builder()
@@ -43,7 +43,7 @@ final class CompactCopy implements AutoCloseable {
     }
 
     private static Path pathOf(Path original) {
-        return original.resolveSibling(original.getFileName() + ENDING);
+        return StorePath.beside(original, ENDING);
     }
 
     /** Deletes the copy that a killed process has left. The caller must have the original open. */

@@ -53,6 +53,13 @@ final class CorruptionCheck {
         }
     }
 
+    /** Returns whether a file could not be opened because a node or a tool has it open. */
+    static boolean isInUse(Throwable failure) {
+        return failure.getCause() instanceof FileClaim.InUseException
+                || (failure instanceof MVStoreException refused
+                        && refused.getErrorCode() == DataUtils.ERROR_FILE_LOCKED);
+    }
+
     private static void checkCode(MVStoreException failure, Path path) {
         switch (failure.getErrorCode()) {
             case DataUtils.ERROR_FILE_LOCKED -> throw FileClaim.inUse(path);

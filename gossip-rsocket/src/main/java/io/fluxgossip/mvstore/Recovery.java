@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * are hidden.
  *
  * <p>One incomplete commit is what an interrupted write leaves, and is only logged. Anything else counts as damage: the
- * file is renamed, and its readable records are copied to a new one.
+ * file is renamed, and its readable records are copied to a new one. An empty file beside it marks the loss until
+ * members have refilled the journal, or an operator deletes the mark.
  */
 final class Recovery {
 
@@ -141,6 +142,11 @@ final class Recovery {
     private MVStore openVerified() {
         if (!Files.exists(path)) {
             MVStoreTool.compactCleanUp(path.toString()); // an interrupted compaction may have left only the copy
+        }
+        try {
+            PrivateFiles.createIfMissing(path);
+        } catch (IOException uncreated) {
+            throw new UncheckedIOException(uncreated);
         }
         long version = path.toFile().length() > 0 ? findWholeVersion() : 0;
         if (version > 0 && !isFoundWithoutSearch(version)) {
@@ -265,11 +271,16 @@ final class Recovery {
         }
     }
 
+    static Path lossMarkOf(Path journal) {
+        return StorePath.beside(journal, ".incomplete");
+    }
+
     /** Renames a damaged file, which is kept for analysis, and copies its readable records to a new one. */
     private MVStore setAside(Throwable damage) {
-        Path aside = path.resolveSibling(
-                path.getFileName() + ".damaged-" + Instant.now().toEpochMilli());
+        Path aside = StorePath.beside(path, ".damaged-" + Instant.now().toEpochMilli());
         try {
+            PrivateFiles.createIfMissing(lossMarkOf(path));
+            CompactCopy.forceDirectoryOf(path);
             Files.move(path, aside);
         } catch (IOException unmoved) {
             throw new StorageException("the damaged journal " + path + " cannot be renamed: " + unmoved, unmoved);

@@ -17,4 +17,9 @@ final class StorePath {
         // An absolute path has no prefix that H2 would rewrite once more.
         return ofH2.equals(named) ? named : ofH2.toAbsolutePath();
     }
+
+    /** Returns the path of a file that belongs to a journal, and has its name with a further ending. */
+    static Path beside(Path journal, String ending) {
+        return journal.resolveSibling(journal.getFileName() + ending);
+    }
 }

@@ -28,7 +28,7 @@ final class LeavePostProcessor implements DestructionAwareBeanPostProcessor {
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
         if (requiresDestruction(bean) && isClosedByContext(name) && !((NodeInternals) bean).isTimeStanding()) {
-            Mono<Void> left = ((GossipNode) bean).leave();
+            Mono<Void> left = ((GossipNode) bean).leave().onErrorComplete(); // The node logs what is lost.
             if (Schedulers.isInNonBlockingThread()) {
                 // This thread may be the one for the timers of the node, which enforce the limit otherwise.
                 left = left.timeout(NodeInternals.MAX_HANDOVER, Mono.empty(), Schedulers.boundedElastic());

@@ -50,7 +50,7 @@ public final class HealthMonitor {
     private static final List<String> ALONE_REASONS = List.of("there is no other member");
     private static final List<String> ISOLATED_REASONS =
             List.of("all other members have failed, as it seems from here");
-    private static final String STORAGE_FAULT = "the storage fails; durable topics are kept in memory only";
+    private static final String STORAGE_FAULT = "the storage fails or is full; durable topics may refuse writes";
     private static final String HEAP_FAULT =
             "the heap of this process is nearly full: topics take 7/8 of their budget (NodeSpec.heapBudget, -Xmx)";
     private static final List<String> LEAVING_REASONS = List.of("the node is leaving the cluster");

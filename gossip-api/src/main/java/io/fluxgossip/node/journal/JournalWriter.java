@@ -6,6 +6,7 @@ import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.node.loop.Loop;
+import io.fluxgossip.node.loop.OneTimeSignal;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Message.State;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Sinks;
 import reactor.util.Logger;
 import reactor.util.Loggers;
@@ -32,7 +32,8 @@ import reactor.util.Loggers;
  * <p><b>Batches.</b> Updates are not queued. A {@link JournalCursor} knows what the journal lacks, and creates the next
  * <i>piece</i> from the replica when the previous one is stored. Each piece becomes one record. A <i>batch</i> is a
  * series of pieces up to one that is marked as the last, after which the journal lacks nothing. At most one batch
- * begins in each {@link Fsync#interval}.
+ * begins in each {@link Fsync#interval}. With {@link Fsync#eachWrite} a batch begins at once if a caller or a confirmation
+ * waits for it, and otherwise at the next full second, so that all topics share one sync.
  *
  * <p><b>Generations.</b> Superseded entries make the journal grow, until the {@link RewritePolicy} calls for a
  * <i>rewrite</i>. A second cursor then copies all entries under the next <i>generation</i> number, alternating with
@@ -40,8 +41,8 @@ import reactor.util.Loggers;
  * delete it. A key that is written meanwhile can escape the copy, so the older generations are deleted only after the
  * next batch of changes.
  *
- * <p><b>Failures.</b> After a failed append it is unknown what was stored. The waiting callers fail, the topic
- * continues in memory, and after 5 s all entries are written as a new generation. A failed deletion is repeated. A
+ * <p><b>Failures.</b> After a failed append it is unknown what was stored. The waiting callers fail, new writes
+ * are refused unless they make room, and after 5 s all entries are written as a new generation. A failed deletion is repeated. A
  * storage that hangs counts as failing until it answers.
  */
 public final class JournalWriter {
@@ -54,12 +55,14 @@ public final class JournalWriter {
     /** Number of intervals a journal may lag before writes are slowed down. */
     private static final int MAX_LAG_INTERVALS = 2;
 
+    /** Time between two batches of writes for which no caller waits, if callers wait for theirs. */
+    private static final long UNAWAITED_MILLIS = 1_000;
+
     private enum Phase {
         /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
         AWAITING_PREVIOUS_WRITER,
         IDLE,
-        /** A timer is set for the next batch. */
-        SCHEDULED,
+
         /** The storage is working on a piece. The next one is created only after that. */
         APPENDING,
         /** The topic or the node is closed. */
@@ -148,6 +151,9 @@ public final class JournalWriter {
     /** The earliest time for the next piece of changes; 0 if it may be written at once. */
     private long nextWriteMillis;
 
+    /** The time for which a timer is set; 0 if none is. */
+    private long timerMillis;
+
     /**
      * The fingerprint that the replica had at the end of the last batch. If the replica has another one, the journal
      * lacks changes. Null before the first batch, in the middle of a batch, and after a failure.
@@ -157,14 +163,17 @@ public final class JournalWriter {
     /** Time at which the journal was found to lack something; 0 again when a batch has been stored. */
     private volatile long behindSinceMillis;
 
-    /** The error for callers, from a failure of the storage until the next batch is stored; null otherwise. */
-    private @Nullable StorageException failure;
+    /** The failure of the storage, until the next batch is stored; null otherwise. */
+    private @Nullable Throwable failure;
+
+    /** The last answer of {@link Storage.Journal#hasRoom}. */
+    private boolean hasRoom = true;
 
     /** The callers whose writes are stored when the piece that is being appended is stored. */
-    private List<MonoSink<Void>> currentBatchWaiters = List.of();
+    private List<OneTimeSignal> currentBatchWaiters = List.of();
 
     /** The callers whose writes are not known to be in a piece yet. They wait for the next piece that ends a batch. */
-    private List<MonoSink<Void>> nextBatchWaiters = new ArrayList<>();
+    private List<OneTimeSignal> nextBatchWaiters = new ArrayList<>();
 
     /**
      * Creates the writer of a topic that has just been opened. It assumes that the journal has nothing of the topic,
@@ -190,7 +199,13 @@ public final class JournalWriter {
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
         this.gate = new JournalGate(loop);
-        this.changeCursor = core.attachJournal(topic);
+        this.changeCursor = attachCursor();
+    }
+
+    private JournalCursor attachCursor() {
+        JournalCursor cursor = core.attachJournal(topic);
+        cursor.setDemandListener(() -> loop.background().submit(this::writeIfDue));
+        return cursor;
     }
 
     public void setAppendTimer(@Nullable Timer timer) {
@@ -240,15 +255,41 @@ public final class JournalWriter {
         changeCursor.recordRemovals(updates);
     }
 
-    /** Completes the sink when all writes so far are stored. Fails it if the storage fails, or is failing already. */
-    public void awaitStored(MonoSink<Void> sink) {
+    /** Completes the signal when all writes so far are stored. Fails it if the storage fails, or is failing already. */
+    public void awaitStored(OneTimeSignal stored) {
         assert loop.isWithin();
         if (failure == null) {
-            nextBatchWaiters.add(sink);
+            nextBatchWaiters.add(stored);
             writeIfDue();
         } else {
-            sink.error(failure);
+            stored.fail(notStoredError(failure));
         }
+    }
+
+    /** Throws while the storage fails or is full. A write that was applied and failed would count again at its retry. */
+    public void requireWorking() {
+        assert loop.isWithin();
+        String problem = failure != null ? StorageException.reasonOf(failure) : "no space is left on the disk";
+        if (failure != null || !checkRoom()) {
+            throw new StorageException(
+                    "nothing was written, since topic '" + topic + "' cannot be stored on this node: " + problem);
+        }
+    }
+
+    private boolean checkRoom() {
+        boolean hadRoom = hasRoom;
+        hasRoom = journal.hasRoom();
+        if (hasRoom != hadRoom) {
+            if (hadRoom) {
+                LOG.warn(
+                        "{}: the disk is full, so topic '{}' accepts only deletes",
+                        loop.id().name(),
+                        topic);
+            }
+            reportHealth();
+            loop.requestStatusCheck();
+        }
+        return hasRoom;
     }
 
     /**
@@ -263,6 +304,7 @@ public final class JournalWriter {
         if (failure == null && isHeldUpByStorage()) {
             fail(WatchedJournal.hangError(), "until the storage answers");
         }
+        checkRoom();
         totalBytes = journalBytes();
         gate.setClosed(needsBackpressure());
         if (phase != Phase.IDLE || !hasPendingWork()) {
@@ -272,12 +314,29 @@ public final class JournalWriter {
         if (behindSinceMillis == 0) {
             behindSinceMillis = now;
         }
-        if (nextWriteMillis <= now) {
+        long dueMillis = dueMillis();
+        if (dueMillis <= now) {
             writeChanges();
-        } else {
-            phase = Phase.SCHEDULED;
-            loop.schedule(() -> loop.background().submit(() -> resume(this::writeChanges)), nextWriteMillis - now);
+        } else if (timerMillis == 0 || dueMillis < timerMillis) {
+            timerMillis = dueMillis;
+            loop.schedule(() -> loop.background().submit(this::onTimer), dueMillis - now);
         }
+    }
+
+    private void onTimer() {
+        timerMillis = 0;
+        writeIfDue();
+    }
+
+    private long dueMillis() {
+        boolean isAwaited = !nextBatchWaiters.isEmpty() || changeCursor.isDemanded();
+        if (isAwaited && failure == null) {
+            return 0;
+        }
+        boolean mayGather = fsync.isEachWrite() && isBatchEnded && copy instanceof Copy.None;
+        return mayGather
+                ? Math.max(nextWriteMillis, (behindSinceMillis / UNAWAITED_MILLIS + 1) * UNAWAITED_MILLIS)
+                : nextWriteMillis;
     }
 
     /** A storage may serve appends while another of its calls hangs, so the wait of this writer counts too. */
@@ -336,6 +395,7 @@ public final class JournalWriter {
                 || failure != null
                 || isIdleRecordDue()
                 || !nextBatchWaiters.isEmpty()
+                || changeCursor.isDemanded()
                 || changeCursor.hasPendingRemovals()
                 || !replica.fingerprint().equals(writtenFingerprint);
     }
@@ -358,9 +418,9 @@ public final class JournalWriter {
         boolean isSkipped = canSkip(piece) && !isIdleRecordDue();
         isBatchEnded = piece.last();
         if (isSkipped) {
-            onChangesStored(piece, /* isAppended= */ false);
+            onChangesStored(piece);
         } else {
-            append(changes, piece, () -> onChangesStored(piece, /* isAppended= */ true));
+            append(changes, piece, () -> onChangesStored(piece));
         }
     }
 
@@ -413,15 +473,16 @@ public final class JournalWriter {
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
-    private void onChangesStored(State piece, boolean isAppended) {
+    private void onChangesStored(State piece) {
         if (piece.last() || changes.hasWholeBatch) {
             changeCursor.onPieceStored();
         }
-        List<MonoSink<Void>> satisfied = currentBatchWaiters;
+        List<OneTimeSignal> satisfied = currentBatchWaiters;
         currentBatchWaiters = List.of();
         if (piece.last()) {
             behindSinceMillis = 0;
             failure = null;
+            changeCursor.setWorking(true);
             reportHealth();
             Generation complete = copyCompletedByBatch();
             if (complete != null) {
@@ -431,8 +492,8 @@ public final class JournalWriter {
             nextWriteMillis = 0;
         }
         advanceRewrite();
-        satisfied.forEach(MonoSink::success);
-        if (fsync.isEachWrite() && isAppended) {
+        satisfied.forEach(OneTimeSignal::complete);
+        if (fsync.isEachWrite()) {
             // With this setting, the node confirms a write to a peer only when the write is on the disk.
             loop.perform(core.journalAdvanced(loop.now()));
         }
@@ -512,7 +573,7 @@ public final class JournalWriter {
 
     private void reportHealth() {
         if (phase != Phase.FINISHED) {
-            storageHealthListener.accept(failure == null && undeletedBefore == null && mayDelete);
+            storageHealthListener.accept(failure == null && hasRoom && undeletedBefore == null && mayDelete);
         }
     }
 
@@ -522,23 +583,24 @@ public final class JournalWriter {
         changes = new Generation(changes.number + 1);
         copy = new Copy.InFirstBatch();
         writtenFingerprint = null;
-        changeCursor = core.attachJournal(topic);
+        changeCursor = attachCursor();
         nextWriteMillis = loop.now() + RETRY_MILLIS;
-        fail(cause, "and is tried again in " + RETRY_MILLIS + " ms");
+        fail(cause, "until an attempt in " + RETRY_MILLIS + " ms succeeds");
         writeIfDue();
     }
 
     private void fail(Throwable cause, String outlook) {
         LOG.warn(
-                "{}: topic '{}' cannot be stored and is kept in memory only, {}: {}",
+                "{}: topic '{}' cannot be stored, and accepts only deletes {}: {}",
                 loop.id().name(),
                 topic,
                 outlook,
                 StorageException.reasonOf(cause));
         StorageException error = notStoredError(cause);
-        failure = error;
+        failure = cause;
+        changeCursor.setWorking(false);
         reportHealth();
-        removeAllWaiters().forEach(sink -> sink.error(error));
+        removeAllWaiters().forEach(waiter -> waiter.fail(error));
     }
 
     private StorageException notStoredError(Throwable cause) {
@@ -580,7 +642,7 @@ public final class JournalWriter {
         phase = Phase.FINISHED;
         policy.returnLoan();
         gate.setClosed(false);
-        List<MonoSink<Void>> waiters = removeAllWaiters();
+        List<OneTimeSignal> waiters = removeAllWaiters();
         Generation replacing = mayDelete && otherBytes > 0 ? copyCompletedByBatch() : null;
         Sinks.Empty<Void> stored = Sinks.empty();
         previousWriterDone
@@ -594,11 +656,11 @@ public final class JournalWriter {
                 .subscribe(
                         null,
                         error -> {
-                            waiters.forEach(sink -> sink.error(error));
+                            waiters.forEach(waiter -> waiter.fail(error));
                             stored.tryEmitError(error).orThrow();
                         },
                         () -> {
-                            waiters.forEach(MonoSink::success);
+                            waiters.forEach(OneTimeSignal::complete);
                             stored.tryEmitEmpty().orThrow();
                         });
         return new FinalState(changes.number, journalBytes(), mayDelete, stored.asMono());
@@ -616,8 +678,8 @@ public final class JournalWriter {
                 });
     }
 
-    private List<MonoSink<Void>> removeAllWaiters() {
-        List<MonoSink<Void>> all = new ArrayList<>(currentBatchWaiters);
+    private List<OneTimeSignal> removeAllWaiters() {
+        List<OneTimeSignal> all = new ArrayList<>(currentBatchWaiters);
         all.addAll(nextBatchWaiters);
         currentBatchWaiters = List.of();
         nextBatchWaiters = new ArrayList<>();

@@ -4,6 +4,7 @@ import io.fluxgossip.model.StorageException;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.storage.Storage;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -79,6 +80,21 @@ public final class WatchedJournal implements Storage.Journal {
     @Override
     public Mono<Void> forget(String topic, long olderThan) {
         return watched(() -> journal.forget(topic, olderThan)).then();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return journal.hasRoom();
+    }
+
+    @Override
+    public Optional<String> loss() {
+        return journal.loss();
+    }
+
+    @Override
+    public Mono<Void> markRefilled() {
+        return watched(journal::markRefilled).then();
     }
 
     @Override

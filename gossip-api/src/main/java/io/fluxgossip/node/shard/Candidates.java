@@ -185,4 +185,9 @@ public final class Candidates {
         isLeaving = true;
         running.forEach(Candidate::cancel);
     }
+
+    /** Returns whether a topic is that of a singleton or of shards, whose entries end with their candidates. */
+    public static boolean isTopicOfWork(String topic) {
+        return topic.startsWith(Candidacy.TOPIC_PREFIX);
+    }
 }

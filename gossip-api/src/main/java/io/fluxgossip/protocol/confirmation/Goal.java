@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.InquiryDirection;
 import io.fluxgossip.protocol.context.WaitStatus;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +65,19 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
         return new Goal(topic, (factory, wait, open) -> factory.catchUp(wait, open, members));
     }
 
-    /** The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress. */
-    public static Goal handover(@Nullable String topic, long idleMillis) {
-        return ofNode((factory, wait, open) -> factory.handover(wait, topic, idleMillis));
+    /**
+     * The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress, unless the
+     * last copy of a topic that matters is at stake.
+     */
+    public static Goal handover(@Nullable String topic, long idleMillis, Predicate<String> matters) {
+        HandoverTerms terms = new HandoverTerms(topic, idleMillis, matters, /* stopsWrites= */ true);
+        return ofNode((factory, wait, open) -> factory.handover(wait, terms));
+    }
+
+    /** The members hold what this node holds now, while writes go on. It is late after a time without progress. */
+    public static Goal delivery(long idleMillis) {
+        HandoverTerms terms = new HandoverTerms(null, idleMillis, topic -> false, /* stopsWrites= */ false);
+        return ofNode((factory, wait, open) -> factory.handover(wait, terms));
     }
 
     /** This time has passed. */

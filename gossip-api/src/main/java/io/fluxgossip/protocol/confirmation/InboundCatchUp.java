@@ -4,6 +4,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Receipt;
 import io.fluxgossip.protocol.membership.QuorumMembers;
+import io.fluxgossip.protocol.message.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,13 +30,13 @@ final class InboundCatchUp extends CatchUp {
         }
     }
 
-    /** Returns whether this node holds what a peer held when the topic was ready there. */
-    boolean hasStateOfReadyHolder(NodeId peer) {
+    /** Returns whether this node holds what a peer held when the topic was in this state there. */
+    boolean hasCopied(NodeId peer, TopicState peerState) {
         PeerState state = stateOf(peer);
-        return isDone(peer) && topic.holders().holds(peer) && state != null && state.isPeerReady();
+        return isDone(peer) && topic.holders().holds(peer) && state != null && state.peerState() == peerState;
     }
 
-    /** Asks peers once a second. One that has become ready may have fetched the state, so it is compared again. */
+    /** Asks peers once a second. One whose state has changed may have fetched entries, so it is compared again. */
     void askWhetherReady(List<NodeId> holders) {
         if (wait.now() >= askReadyMillis) {
             askReadyMillis = wait.now() + RETRY_MILLIS;
@@ -47,7 +48,10 @@ final class InboundCatchUp extends CatchUp {
     @Override
     public void onPeerState(NodeId peer, PeerState state) {
         PeerState earlier = stateOf(peer);
-        if (askReadyMillis > 0 && state.isPeerReady() && earlier != null && !earlier.isPeerReady()) {
+        if (askReadyMillis > 0
+                && earlier != null
+                && state.peerState() != TopicState.FETCHING
+                && state.peerState() != earlier.peerState()) {
             forget(peer);
         }
         super.onPeerState(peer, state);

@@ -27,13 +27,19 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
         if (isReplaced(catchUp::holdsValues)) {
             return false;
         }
-        List<NodeId> holders = unconfirmedHolders(catchUp::holdsValues);
-        return (!holders.isEmpty() || members.discovery().hasUnmetMembers())
-                && catchUp.values().anyMatch(value -> !isLeftTo(value.origin().life(), holders));
+        return (!unconfirmedHolders(catchUp::holdsValues).isEmpty()
+                        || members.discovery().hasUnmetMembers())
+                && catchUp.values().findAny().isPresent();
+    }
+
+    /** Returns whether a keeper that stays has received all writes, even if their keys are still being compared. */
+    boolean isDelivered() {
+        return !catchUp.isOutdated()
+                && isReplaced(member -> catchUp.holdsValues(member) || catchUp.hasReceivedAll(member));
     }
 
     /**
-     * A suspected writer is not awaited for its own writes, unless another holder may need them. One that is alive has
+     * A suspected writer is not awaited for its own deletes and events, unless another holder may need them. One that is alive has
      * to confirm, since it may have restarted or reopened the topic.
      */
     private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
@@ -50,7 +56,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
                 && !isReplaced(catchUp::isDone)
                 && (!unconfirmedHolders(catchUp::isDone).isEmpty()
                         || members.discovery().unknownCount() > 0
-                        || topic.audits().isHolderLost());
+                        || topic.audits().lostHolders().findAny().isPresent());
     }
 
     /** Returns whether a silent or unmet member may take deletes or own events, or the writes of a closing topic. */
@@ -71,7 +77,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
                 && keepers().noneMatch(discovery::isFirstEstablishedReporter);
     }
 
-    private boolean isReplaced(Predicate<NodeId> hasConfirmed) {
+    boolean isReplaced(Predicate<NodeId> hasConfirmed) {
         return keepers().anyMatch(member -> hasConfirmed.test(member) && members.isStaying(member));
     }
 
@@ -84,9 +90,7 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
 
     /** Returns whether lasting values leave the cluster with this node, because no keeper stays. */
     static boolean isLost(OpenTopic topic, Stream<NodeId> holders, QuorumMembers members) {
-        return holders.filter(member -> canKeep(member, topic)).allMatch(members::isLeaving)
-                && !topic.config().isDurable()
-                && hasLastingValues(topic);
+        return holders.filter(member -> canKeep(member, topic)).allMatch(members::isLeaving) && hasLastingValues(topic);
     }
 
     private Stream<NodeId> keepers() {

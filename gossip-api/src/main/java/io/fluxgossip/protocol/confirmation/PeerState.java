@@ -7,6 +7,7 @@ import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Occupancy;
+import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.protocol.store.StateSum;
 import java.util.LinkedHashMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateSum the sum that came with the digest; null if none did
  * @param occupancy how much the peer holds, if it reports that it has refused entries
  * @param isDiverged whether the digests are equal and the entries are not
- * @param isPeerReady whether the peer has answered, and has not said that it is still fetching
+ * @param peerState the state of the topic on the peer; {@code FETCHING} if the peer has not said
  */
 record PeerState(
         long askedMillis,
@@ -32,16 +33,16 @@ record PeerState(
         @Nullable StateSum stateSum,
         @Nullable Occupancy occupancy,
         boolean isDiverged,
-        boolean isPeerReady) {
+        TopicState peerState) {
 
     /** Returns the state of the answering node for each topic that an exchange has compared completely. */
     static Map<String, PeerState> byTopic(
-            long askedMillis, List<DigestRequest> requests, Message.Answer answer, boolean isPeerReady) {
+            long askedMillis, List<DigestRequest> requests, Message.Answer answer, TopicState peerState) {
         Map<String, PeerState> states = new LinkedHashMap<>();
         requests.stream()
                 .filter(DigestRequest::isOfAll)
                 .forEach(request -> states.put(
-                        request.topic(), new PeerState(askedMillis, request, null, null, null, false, isPeerReady)));
+                        request.topic(), new PeerState(askedMillis, request, null, null, null, false, peerState)));
         answer.responses()
                 .forEach(
                         response -> states.computeIfPresent(response.topic(), (topic, equal) -> equal.after(response)));
@@ -57,10 +58,10 @@ record PeerState(
                     new StateSum(differs.state()),
                     differs.occupancy(),
                     false,
-                    isPeerReady);
+                    peerState);
         }
         if (response instanceof DigestResponse.Diverged diverged) {
-            return new PeerState(askedMillis, request, Digest.EMPTY, null, diverged.occupancy(), true, isPeerReady);
+            return new PeerState(askedMillis, request, Digest.EMPTY, null, diverged.occupancy(), true, peerState);
         }
         return response instanceof DigestResponse.Equal ? this : null;
     }

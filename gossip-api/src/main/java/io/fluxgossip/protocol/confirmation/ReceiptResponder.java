@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -227,7 +228,11 @@ final class ReceiptResponder {
                     return topic.reasonForLacking(request.writes().get(heldCount), peer);
                 }
             }
-            return areAllDurable(topic) ? Receipt.HELD : Receipt.BEHIND;
+            if (areAllDurable(topic)) {
+                return Receipt.HELD;
+            }
+            Objects.requireNonNull(journalToAwait(topic)).demand();
+            return Receipt.BEHIND;
         }
 
         /**

@@ -37,7 +37,7 @@ final class Wait {
             return List.of();
         }
 
-        /** Returns the topics that a handover has found no other holder for. */
+        /** Returns the topics whose last copy a handover would take away: after a success for lack of a holder. */
         default List<String> lastCopies(WaitStatus status) {
             return List.of();
         }

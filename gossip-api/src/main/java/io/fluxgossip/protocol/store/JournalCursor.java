@@ -83,6 +83,12 @@ public final class JournalCursor implements PieceReader {
     /** Number of complete pieces that the journal has stored. */
     private long storedCompletePieces;
 
+    /** Whether a confirmation waits for a piece that has not been created yet. */
+    private boolean isDemanded;
+
+    private Runnable onDemand = () -> {};
+    private boolean isWorking = true;
+
     /** The versions of removed values that the journal may still contain, by the hash of their key. */
     private final Map<Long, Version> pendingRemovals = new HashMap<>();
 
@@ -218,6 +224,31 @@ public final class JournalCursor implements PieceReader {
         return () -> storedCompletePieces > completeBefore;
     }
 
+    public void setDemandListener(Runnable listener) {
+        onDemand = listener;
+    }
+
+    /** Asks for the next batch at once, because a confirmation waits for it. */
+    public void demand() {
+        if (!isDemanded) {
+            isDemanded = true;
+            onDemand.run();
+        }
+    }
+
+    public boolean isDemanded() {
+        return isDemanded;
+    }
+
+    /** Returns false from a failure of the storage until it has stored all again. */
+    public boolean isWorking() {
+        return isWorking;
+    }
+
+    public void setWorking(boolean working) {
+        isWorking = working;
+    }
+
     /** Records that the journal has stored the piece that {@link #next} returned last, and all before it. */
     public void onPieceStored() {
         storedCompletePieces = completePieces;
@@ -268,6 +299,7 @@ public final class JournalCursor implements PieceReader {
         }
         long leaseMillis = toLeaseMillis.applyAsLong(nowMillis);
         boolean isLast = allFit && pendingRemovals.isEmpty();
+        isDemanded &= !isLast;
         return new State(
                 topic, new Delta(segments).toldAt(leaseMillis), new Delta(beyondGaps).toldAt(leaseMillis), isLast);
     }

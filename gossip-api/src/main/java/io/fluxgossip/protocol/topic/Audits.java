@@ -1,8 +1,9 @@
 package io.fluxgossip.protocol.topic;
 
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.protocol.context.SparseSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class Audits {
     /** Number of lost holders whose return is noticed. The oldest is forgotten first. */
     private static final int MAX_LOST = 16;
 
-    private final Set<String> lostNames = new SparseSet<>();
+    private final List<LostHolder> lost = new ArrayList<>();
 
     private long unprovenChecks;
 
@@ -29,17 +30,21 @@ public final class Audits {
 
     private @Nullable NodeId lastPeer;
 
-    void onLost(NodeId holder) {
-        lostNames.add(holder.name());
-        if (lostNames.size() > MAX_LOST) {
-            lostNames.remove(lostNames.iterator().next());
+    /** A holder that was lost at this time, and of whose name no node has opened the topic since. */
+    public record LostHolder(NodeId holder, long sinceMillis) {}
+
+    void onLost(NodeId holder, long nowMillis) {
+        forget(holder.name());
+        lost.add(new LostHolder(holder, nowMillis));
+        if (lost.size() > MAX_LOST) {
+            lost.remove(0);
         }
         begin();
     }
 
     /** Records that a node has the topic open. */
     void onHolder(NodeId holder) {
-        if (lostNames.remove(holder.name())) {
+        if (forget(holder.name())) {
             begin();
         }
     }
@@ -52,8 +57,12 @@ public final class Audits {
         }
     }
 
-    public boolean isHolderLost() {
-        return !lostNames.isEmpty();
+    private boolean forget(String name) {
+        return lost.removeIf(each -> each.holder.name().equals(name));
+    }
+
+    public Stream<LostHolder> lostHolders() {
+        return lost.stream();
     }
 
     public boolean haveBegun() {

@@ -12,6 +12,7 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.SketchKey;
 import io.fluxgossip.protocol.message.Summary;
+import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.protocol.store.StateSum;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +32,21 @@ class PeerStateTest {
             new DigestRequest.Compare(TOPIC, cores.coreA.replica(TOPIC).fingerprint(), true, AgreementView.NONE);
 
     private Map<String, PeerState> stateOf(DigestResponse... responses) {
-        return PeerState.byTopic(1, List.of(request), new Message.Answer(List.of(responses)), true);
+        return PeerState.byTopic(1, List.of(request), new Message.Answer(List.of(responses)), TopicState.READY);
     }
 
     @Test
     void differsResponseYieldsThePeersDigest() {
         Digest digest = Digest.of(cores.a, written);
         assertThat(stateOf(new DigestResponse.Differs(TOPIC, digest, 0)))
-                .containsExactly(
-                        Map.entry(TOPIC, new PeerState(1, request, digest, StateSum.WITHHELD, null, false, true)));
+                .containsExactly(Map.entry(
+                        TOPIC, new PeerState(1, request, digest, StateSum.WITHHELD, null, false, TopicState.READY)));
     }
 
     @Test
     void equalOrMissingResponseMeansPeerHoldsTheComparedState() {
-        Map<String, PeerState> same = Map.of(TOPIC, new PeerState(1, request, null, null, null, false, true));
+        Map<String, PeerState> same =
+                Map.of(TOPIC, new PeerState(1, request, null, null, null, false, TopicState.READY));
         assertThat(stateOf()).isEqualTo(same);
         assertThat(stateOf(new DigestResponse.Equal(TOPIC, 1, AgreementView.NONE)))
                 .isEqualTo(same);
@@ -75,8 +77,8 @@ class PeerStateTest {
         Message.Exchange exchange = new Message.Exchange(List.of(request), Summary.NONE, PiggybackedUpdates.NONE);
         Message.Answer answer =
                 cores.coreB.answer(TwoCores.NOW, cores.a, exchange).answer();
-        assertThat(PeerState.byTopic(1, List.of(request), answer, true))
-                .containsExactly(
-                        Map.entry(TOPIC, new PeerState(1, request, Digest.EMPTY, StateSum.of(0), null, false, true)));
+        assertThat(PeerState.byTopic(1, List.of(request), answer, TopicState.READY))
+                .containsExactly(Map.entry(
+                        TOPIC, new PeerState(1, request, Digest.EMPTY, StateSum.of(0), null, false, TopicState.READY)));
     }
 }

@@ -24,14 +24,14 @@ class QuorumMembersTest {
     void nodeThatIsAloneStillNeedsTheFailedMembersButNotThoseThatHaveLeft() {
         assertThat(members.eligible()).containsExactly(id("a"), id("b"));
         node.receive("a", alive("a").as(MemberStatus.LEFT, id("a")));
-        assertThat(members.wasLastDepartureFailure()).isFalse();
+        assertThat(members.hasLeft("a")).isTrue();
 
         node.silence("b");
         node.advance(300_000);
 
         assertThat(members.eligible()).containsExactly(id("b"));
         assertThat(members.isAlive(id("b"))).isFalse();
-        assertThat(members.wasLastDepartureFailure()).isTrue();
+        assertThat(members.hasLeft("b")).isFalse();
         assertThat(members.discovery().isFirst()).isFalse();
     }
 

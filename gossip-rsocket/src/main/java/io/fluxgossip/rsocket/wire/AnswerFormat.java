@@ -4,6 +4,7 @@ import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.Message.Answer;
 import io.fluxgossip.protocol.message.PiggybackedUpdates;
 import io.fluxgossip.protocol.message.TopicList;
+import io.fluxgossip.protocol.message.TopicState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +28,7 @@ final class AnswerFormat {
     private static final int TOPICS = 6 << Tags.SHIFT | Tags.LENGTH;
 
     private static final int NOT_OPEN = 7 << Tags.SHIFT | Tags.LENGTH;
-    private static final int FETCHING = 8 << Tags.SHIFT | Tags.VARINT;
+    private static final int TOPIC_STATE = 8 << Tags.SHIFT | Tags.VARINT;
 
     private AnswerFormat() {}
 
@@ -46,7 +47,7 @@ final class AnswerFormat {
         for (String topic : answer.notOpen()) {
             out.text(NOT_OPEN, topic);
         }
-        out.flag(FETCHING, answer.isFetching());
+        out.number(TOPIC_STATE, answer.topicState().ordinal());
     }
 
     static Answer read(FieldReader in) {
@@ -57,7 +58,7 @@ final class AnswerFormat {
         List<Long> parts = List.of();
         TopicList topics = null;
         List<String> notOpen = new ArrayList<>();
-        boolean isFetching = false;
+        TopicState state = TopicState.READY;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case RESPONSES -> responses.add(in.nested(DigestResponseFormat::read));
@@ -67,7 +68,7 @@ final class AnswerFormat {
                 case PARTS -> parts = PackedNumbers.readWords("parts of a summary", in);
                 case TOPICS -> topics = in.nested(TopicListFormat::read);
                 case NOT_OPEN -> notOpen.add(in.topic());
-                case FETCHING -> isFetching = in.flag();
+                case TOPIC_STATE -> state = stateOf(in.number("state of a topic"));
                 default -> in.skip(tag);
             }
         }
@@ -79,6 +80,11 @@ final class AnswerFormat {
                 clockMillis,
                 topics,
                 notOpen,
-                isFetching);
+                state);
+    }
+
+    /** An unknown state is no promise that the topic is ready. */
+    private static TopicState stateOf(long number) {
+        return number < TopicState.values().length ? TopicState.values()[(int) number] : TopicState.FETCHING;
     }
 }

@@ -21,6 +21,7 @@ import io.fluxgossip.protocol.message.Message.StateSketchRequest;
 import io.fluxgossip.protocol.message.Message.StateSymbols;
 import io.fluxgossip.protocol.message.Message.Symbols;
 import io.fluxgossip.protocol.message.TopicList;
+import io.fluxgossip.protocol.message.TopicState;
 import io.fluxgossip.rsocket.wire.Frame.Challenge;
 import io.fluxgossip.rsocket.wire.Frame.Greeting;
 import io.fluxgossip.rsocket.wire.Frame.Proof;
@@ -91,7 +92,7 @@ enum Kind {
                                                 : any.list(
                                                         () -> new TopicList.Failure(any.memberState(), any.number())))),
                         any.list(any::topic),
-                        any.flag()));
+                        TopicState.values()[any.index() % 3]));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
             case ANNOUNCE ->

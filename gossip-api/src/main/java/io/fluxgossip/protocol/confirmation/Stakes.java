@@ -1,0 +1,85 @@
+package io.fluxgossip.protocol.confirmation;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.link.ConnectionPool;
+import io.fluxgossip.protocol.membership.QuorumMembers;
+import io.fluxgossip.protocol.topic.Audits.LostHolder;
+import io.fluxgossip.protocol.topic.OpenTopic;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a {@link Handover} would lose something by ending now. A topic is <i>at stake</i> if its last copy is
+ * in the memory of this node, and a member that could take it is silent, full or restarting.
+ *
+ * <p>A node that no member answers is usually the end of its cluster. It has something at stake only if the holders have
+ * missed writes, or the caller has chosen a time to wait for them.
+ */
+record Stakes(
+        CoreContext context, QuorumMembers members, ConnectionPool links, KnownCopies copies, HandoverTerms terms) {
+
+    /** Time after its failure for which a holder counts as restarting. */
+    private static final long RESTART_MILLIS = 60_000;
+
+    /** Time after its failure for which a holder that has missed writes is awaited, as it may be cut off. */
+    private static final long RETURN_MILLIS = 3_600_000;
+
+    /** @param latest the transfer of the last writes; null if none has begun */
+    boolean isAtStake(OpenTopic topic, @Nullable OutboundCatchUp latest) {
+        if (!terms.matters().test(topic.name())
+                || topic.isKeptOnDisk()
+                || (latest != null && LastCopy.of(latest).isDelivered())) {
+            return false;
+        }
+        boolean hasValues = hasValues(topic, latest);
+        if (!hasValues && !topic.hasDeletedLastingValue()) {
+            return false;
+        }
+        if (!members.discovery().hasJoined() || members.discovery().hasUnmetMembers()) {
+            return hasValues;
+        }
+        List<NodeId> silent = latest == null ? List.of() : LastCopy.of(latest).unconfirmedHolders(latest::holdsValues);
+        boolean mayWait = terms.isPatient() || members.present().all().stream().anyMatch(links::isAnswering);
+        if (hasValues
+                && mayWait
+                && (!silent.isEmpty()
+                        || lostWithin(topic, RESTART_MILLIS).findAny().isPresent())) {
+            return true;
+        }
+        List<NodeId> takers =
+                Stream.concat(silent.stream(), failedHolders(topic)).toList();
+        return (hasValues || !mayWait || members.present().isEmpty())
+                && !takers.isEmpty()
+                && takers.stream().noneMatch(member -> copies.hasReceivedAll(member, topic));
+    }
+
+    /** An observer hands over only its own writes. */
+    private boolean hasValues(OpenTopic topic, @Nullable OutboundCatchUp latest) {
+        if (latest != null && !latest.isOutdated()) {
+            return latest.values().findAny().isPresent();
+        }
+        return (topic.hasWritten() || !context.isObserver()) && LastCopy.hasLastingValues(topic);
+    }
+
+    /** Returns the names of the holders that have failed or restarted, and that a handover may wait for. */
+    Stream<String> awaitedNames(OpenTopic topic) {
+        return Stream.concat(lostWithin(topic, RESTART_MILLIS), failedHolders(topic))
+                .map(NodeId::name);
+    }
+
+    /** A holder that a later node has followed is not expected back. */
+    private Stream<NodeId> failedHolders(OpenTopic topic) {
+        return lostWithin(topic, RETURN_MILLIS)
+                .filter(holder -> members.hasFailed(holder) && !members.hasSuccessor(holder));
+    }
+
+    private Stream<NodeId> lostWithin(OpenTopic topic, long millis) {
+        return topic.audits()
+                .lostHolders()
+                .filter(lost -> context.nowMillis() - lost.sinceMillis() < millis)
+                .map(LostHolder::holder)
+                .filter(holder -> !members.hasLeft(holder.name()));
+    }
+}
