@@ -10,7 +10,6 @@ import io.fluxgossip.rsocket.RSocketSpec;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.tls.Tls;
-import io.fluxgossip.storage.Storage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -47,19 +46,10 @@ record ConfiguredNode(RSocketGossip node) {
                 .node("fail-after-refusing", settings.failAfterRefusing(), NodeSpec::failAfterRefusing)
                 .node("tags", settings.tags(), NodeSpec::tags)
                 .node("zone", settings.zone(), NodeSpec::zone)
-                .node("storage", settings.storage(), (spec, in) -> spec.storage(storage(in, settings.name())))
+                .node("storage", settings.storage(), (spec, in) -> spec.storage(MvStorage.in(Path.of(in))))
                 .socket("bind", settings.bind(), (spec, at) -> spec.withBind(Address.parse(at)))
                 .socket("advertise", settings.advertise(), (spec, at) -> spec.withAdvertised(Address.parse(at)));
         return begun.guarded(settings.ssl(), bundles, settings.keys()).limited(settings.socket());
-    }
-
-    private static Storage storage(String directory, @Nullable String name) {
-        if (name == null) {
-            throw new IllegalArgumentException(
-                    "the storage file has the name of the node: set fluxgossip.name, and use the same name at each"
-                            + " start");
-        }
-        return MvStorage.in(Path.of(directory));
     }
 
     private static Seeds dns(Address name) {

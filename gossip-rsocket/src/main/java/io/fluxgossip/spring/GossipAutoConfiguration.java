@@ -141,7 +141,7 @@ public final class GossipAutoConfiguration {
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
             RSocketGossip node =
                     ConfiguredNode.of(cluster, settings, areSeedsOfDns, bundles).node();
-            if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings, environment)) {
+            if (!areSeedsOfDns && SeedSettings.areOnThisMachine(settings)) {
                 node = node.node(spec -> spec.joinWithin(LOCAL_JOIN).joinUnansweredWithin(LOCAL_UNANSWERED));
             }
             if (settings.strict()) {

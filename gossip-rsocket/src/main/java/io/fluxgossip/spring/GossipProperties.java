@@ -23,7 +23,8 @@ import org.springframework.util.unit.DataSize;
  *     All addresses of the name are used, and resolved again every 30 seconds. If seeds are set as well, the property
  *     from the source with the higher precedence is used.
  * @param interval Time between two probes of other members.
- * @param joinTimeout Time after which this node begins a new cluster if most of its seeds show that none exists.
+ * @param joinTimeout Time after which this node begins a new cluster if a seed is up and most seeds show that
+ *     none exists: 10 seconds by default.
  * @param tags Key-value pairs that other members see, at most 1 KiB. They are also the metadata for Spring Cloud.
  * @param storage Directory for the files of durable topics. The node needs a name that is the same at each start.
  * @param keys Cluster keys, at least 16 bytes each. This node uses the first and accepts all. Without keys, any node
@@ -32,21 +33,20 @@ import org.springframework.util.unit.DataSize;
  *     Cloud.
  * @param features Name of a topic with feature flags, which becomes the default provider of OpenFeature.
  * @param caches Whether an eviction from a cache applies to the caches of all instances.
- * @param joinUnansweredTimeout Time after which this node begins a new cluster if most of its seeds do not answer or
- *     cannot be resolved: 2 minutes by default, or join-timeout if that is not 10 seconds.
+ * @param joinUnansweredTimeout Time after which this node begins a new cluster although its seeds do not show whether
+ *     one exists. By default it waits, unless it has state on its disk.
  * @param expectedMembers Number of nodes that have to be connected before they begin a cluster. Replaces both times.
  * @param enabled Whether the node uses the network and the disk. Without them, topics work locally.
  * @param heapBudget Heap that the entries of all topics may take: two thirds of the largest heap by default.
  * @param failAfterRefusing Time for which the address of a member must refuse connections before the member has failed:
  *     4.5 intervals by default.
  * @param evictOnCachePut Whether a method with CachePut evicts its key from the caches of the other instances.
- * @param strict Whether mistakes of a deployment are refused instead of reported: unreadable values, another kind of
- *     topic, a missing cluster key, and an update of a value that another member owns.
+ * @param strict Whether the first writes wait until the node has checked that it can read their topic.
  * @param discoveryFollowsReadiness Whether this instance is offered to other members only while it accepts traffic.
  * @param discoveryHost Host under which other members reach the web server of this instance: by default that
  *     of the node, or a specific server.address.
  * @param discoveryPort Port under which other members reach the web server, if it is not the one that it listens on.
- * @param waitUntilReady Whether runners and traffic wait until the topic beans hold the entries of the other members.
+ * @param waitUntilReady Whether runners and traffic wait until the topics hold the entries of the other members.
  * @param zone Availability zone or site of this node. If all nodes have one, a write crosses into each other zone once.
  * @param ssl TLS between members.
  * @param socket Limits of connections.
@@ -60,7 +60,7 @@ record GossipProperties(
         @Nullable List<String> seeds,
         @Nullable String seedsDns,
         @DefaultValue("1s") Duration interval,
-        @DefaultValue("10s") Duration joinTimeout,
+        @Nullable Duration joinTimeout,
         @DefaultValue Map<String, String> tags,
         @Nullable String storage,
         @DefaultValue List<String> keys,

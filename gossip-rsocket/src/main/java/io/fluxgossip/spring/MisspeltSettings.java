@@ -32,6 +32,9 @@ final class MisspeltSettings {
     @ConditionalOnProperty("fluxgossip.features")
     @ConditionalOnMissingClass("dev.openfeature.sdk.OpenFeatureAPI")
     static InitializingBean gossipMissingFeatureSdk() {
-        return () -> LOG.warn("fluxgossip.features has no effect without the dependency dev.openfeature:sdk");
+        return () -> {
+            throw new IllegalStateException(
+                    "fluxgossip.features needs the dependency dev.openfeature:sdk; add it, or remove the property");
+        };
     }
 }

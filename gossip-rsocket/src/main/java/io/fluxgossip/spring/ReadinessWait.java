@@ -6,6 +6,8 @@ import io.fluxgossip.TopicSpec;
 import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.settings.TopicBackedBean;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,15 +28,15 @@ import reactor.util.Logger;
 import reactor.util.Loggers;
 
 /**
- * Delays the runners of an application, and so its acceptance of traffic, until its topic beans and each {@link
- * TopicBackedBean} are ready. The start goes on with a warning if waiting does not help: a topic is held back or lacks
- * room, or no entry has arrived for some time. {@link StartListener} calls it.
+ * Delays the runners of an application, and so its acceptance of traffic, until its topic beans, each {@link
+ * TopicBackedBean}, and the other open topics with state are ready. Only a test, or an application that waits for no
+ * state, goes on with a warning if waiting does not help. {@link StartListener} calls it.
  */
 final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Time without a member, or without a fetched entry, after which the start goes on. */
+    /** Time without a member, or without a fetched entry, after which a start that needs no state goes on. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
     static final String PROPERTY = "fluxgossip.wait-until-ready";
@@ -75,7 +77,9 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                 .collect(Collectors.toSet());
         for (GossipNode node : CreatedBeans.of(GossipNode.class, context.getBeanFactory())) {
             if (node instanceof NodeInternals internals && !internals.isTimeStanding()) {
-                new OfNode(node, internals, topics).await(backed);
+                Set<String> awaited = new HashSet<>(topics);
+                awaited.addAll(internals.topicsWithState());
+                new OfNode(node, internals, awaited).await(backed);
             }
         }
         return !isClosing;
@@ -110,8 +114,7 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
         }
 
         void await(List<TopicBackedBean> backed) {
-            // The node cannot tell a limit that is set to its default from one that is not set.
-            if (isTestThatNeedsNoCluster() && !context.getEnvironment().containsProperty(SeedSettings.JOIN_TIMEOUT)) {
+            if (isTestThatNeedsNoCluster()) {
                 internals.giveUpFailedSeeds();
             }
             Disposable readiness = internals
@@ -160,7 +163,8 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
         private Optional<String> check() {
             NodeInternals.Fetch current =
                     Objects.requireNonNullElse(fetch, new NodeInternals.Fetch(List.copyOf(topics), 0, List.of()));
-            if (!current.obstacles().isEmpty()) {
+            boolean mayGoOn = mayGoOnWithout(current.waiting());
+            if (mayGoOn && !current.obstacles().isEmpty()) {
                 return Optional.of(String.join("; ", current.obstacles()));
             }
             long now = System.nanoTime();
@@ -170,10 +174,11 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                 hasMetMember |= hasMembers;
                 progressNanos = now;
             }
-            if (now - progressNanos >= patience.toNanos()) {
+            if (mayGoOn && now - progressNanos >= patience.toNanos()) {
                 return Optional.of(describeStandstill(current, hasMembers));
             }
-            if (now - loggedNanos >= PROGRESS_LINE_INTERVAL.toNanos()) {
+            // The longer nothing arrives, the rarer the lines. The node itself warns of the cause.
+            if (now - loggedNanos >= Math.max(PROGRESS_LINE_INTERVAL.toNanos(), loggedNanos - progressNanos)) {
                 loggedNanos = now;
                 LOG.info(
                         "{}: the start waits for the topics {}: {}",
@@ -182,6 +187,12 @@ final class ReadinessWait implements ApplicationListener<ContextClosedEvent> {
                         hasMembers ? fetchedEntries + " entries so far" : "no other member has been found yet");
             }
             return Optional.empty();
+        }
+
+        /** A build must not hang, and a rolling update loses nothing with events. */
+        private boolean mayGoOnWithout(List<String> waiting) {
+            return context.containsBean(TestContexts.MARK)
+                    || Collections.disjoint(waiting, internals.topicsWithState());
         }
 
         private String describeStandstill(NodeInternals.Fetch current, boolean hasMembers) {

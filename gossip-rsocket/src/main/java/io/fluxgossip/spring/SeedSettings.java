@@ -16,8 +16,6 @@ import reactor.util.Loggers;
 /** Interprets the properties {@code seeds} and {@code seeds-dns}. */
 final class SeedSettings {
 
-    static final String JOIN_TIMEOUT = "fluxgossip.join-timeout";
-
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private static final String SEEDS = "fluxgossip.seeds";
@@ -58,12 +56,12 @@ final class SeedSettings {
     }
 
     /** Whether this node is one of its seeds, all are on the loopback interface, and no limit for joining is set. */
-    static boolean areOnThisMachine(GossipProperties settings, Environment environment) {
+    static boolean areOnThisMachine(GossipProperties settings) {
         List<String> seeds = Objects.requireNonNullElse(settings.seeds(), List.of());
         return seeds.stream().allMatch(seed -> LOOPBACK.matcher(seed).matches())
                 && seeds.contains(settings.bind())
                 && settings.joinUnansweredTimeout() == null
-                && !environment.containsProperty(JOIN_TIMEOUT);
+                && settings.joinTimeout() == null;
     }
 
     private static boolean contains(ConfigurationPropertySource source, String name) {

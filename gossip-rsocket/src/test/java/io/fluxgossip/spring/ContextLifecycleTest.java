@@ -103,15 +103,12 @@ class ContextLifecycleTest {
     }
 
     @Test
-    void cachesWithoutTheirLibrariesAreLogged() {
+    void cachesWithoutTheirLibrariesFailTheStart() {
         ApplicationContextRunner caching = Applications.autoConfigured().withPropertyValues("fluxgossip.caches=true");
-        try (LogLines log = new LogLines()) {
-            caching.run(context ->
-                    assertThat(log.count("fluxgossip.caches has no effect")).isZero());
-            caching.withClassLoader(new FilteredClassLoader("org.springframework.cache.caffeine"))
-                    .run(context -> assertThat(log.count("fluxgossip.caches has no effect", "spring-context-support"))
-                            .isOne());
-        }
+
+        caching.run(context -> assertThat(context).hasNotFailed());
+        caching.withClassLoader(new FilteredClassLoader("org.springframework.cache.caffeine"))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("spring-context-support"));
     }
 
     @Test

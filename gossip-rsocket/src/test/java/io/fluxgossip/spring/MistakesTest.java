@@ -61,15 +61,13 @@ class MistakesTest {
     }
 
     @Test
-    void featuresWithoutTheSdkAreReported() {
-        try (LogLines log = new LogLines()) {
-            Applications.shop()
-                    .withClassLoader(new FilteredClassLoader("dev.openfeature"))
-                    .withPropertyValues("fluxgossip.features=flags")
-                    .run(context -> assertThat(context).hasNotFailed());
-
-            assertThat(log.count("without the dependency dev.openfeature:sdk")).isOne();
-        }
+    void featuresWithoutTheSdkFailTheStart() {
+        Applications.shop()
+                .withClassLoader(new FilteredClassLoader("dev.openfeature"))
+                .withPropertyValues("fluxgossip.features=flags")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("needs the dependency dev.openfeature:sdk"));
     }
 
     /** A bean blocks until the node is ready, before a topic is opened that this version cannot read. */

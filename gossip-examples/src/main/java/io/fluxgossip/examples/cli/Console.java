@@ -30,7 +30,7 @@ final class Console {
 
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 
-    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
 
     private final GossipNode node;
     private final Duration interval;
@@ -92,12 +92,6 @@ final class Console {
     ObjectNode replyTo(String line) {
         try {
             NodeRequest request = NodeRequest.parse(line);
-            request.options()
-                    .ignoredBy(request.verb())
-                    .forEach(option -> LOG.warn(
-                            "{} has no effect on this '{}'",
-                            option,
-                            request.verb().word()));
             return execute(request);
         } catch (BadLineException | GossipException refused) {
             return error(String.valueOf(refused.getMessage()));
@@ -247,8 +241,8 @@ final class Console {
     }
 
     private ObjectNode leave(NodeRequest request) {
-        node.leave().block(LEAVE_LIMIT);
         hasLeft = true;
+        node.leave().block(LEAVE_LIMIT);
         return reply(request);
     }
 

@@ -45,7 +45,7 @@ final class NodeCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
 
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
-    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(4);
+    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
 
     @Option(names = "--name", required = true, description = "Name of this node, unique in the cluster.")
     private String name = "";
@@ -229,7 +229,7 @@ final class NodeCommand implements Callable<Integer> {
     /** Leaves the cluster when the JVM shuts down. Does nothing if the node has already left. */
     private static void leave(GossipNode node) {
         try {
-            node.leave().block(LEAVE_LIMIT);
+            node.leave().onErrorComplete().block(LEAVE_LIMIT); // The node logs what is lost.
         } catch (IllegalStateException late) {
             LOG.warn("node {} could not leave within {}", node.id(), LEAVE_LIMIT);
         }

@@ -38,6 +38,9 @@ final class PutCommand extends TopicCommand {
             description = "Lifetime of the value, such as 10m (default: for ever).")
     private Optional<Duration> ttl = Optional.empty();
 
+    @Option(names = "--force", description = "Also replace JSON by other text, or UTF-8 by other bytes.")
+    private boolean isForced;
+
     @Override
     void checkArguments() {
         super.checkArguments();
@@ -64,7 +67,12 @@ final class PutCommand extends TopicCommand {
         if (ttl.isEmpty()) {
             observed.warnOfLifetime(topic(), "this value never ends without --ttl");
         }
-        ValueWarnings.of(topic.get(Bytes.utf8(key)), value).forEach(observed::warn);
+        Optional<String> mismatch = ValueWarnings.mismatchOf(topic.get(Bytes.utf8(key)), value);
+        if (mismatch.isPresent() && !isForced) {
+            throw new CommandFailedException(
+                    "nothing was written, since " + mismatch.get() + ". Use --force to write it anyway");
+        }
+        ValueWarnings.of(value).forEach(observed::warn);
         out.line(observed.confirm(topic, topic.put(Bytes.utf8(key), value, how())), "result");
         return 0;
     }

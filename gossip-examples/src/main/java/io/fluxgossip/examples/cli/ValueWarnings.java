@@ -22,17 +22,25 @@ final class ValueWarnings {
 
     private ValueWarnings() {}
 
-    /** @param previous null if the key has no value */
-    static List<String> of(@Nullable Bytes previous, Bytes value) {
+    /**
+     * Returns how a value differs in its form from the one that it replaces; empty if it does not.
+     *
+     * @param previous null if the key has no value
+     */
+    static Optional<String> mismatchOf(@Nullable Bytes previous, Bytes value) {
+        if (previous != null && whyNotJson(previous).isEmpty()) {
+            return whyNotJson(value).map(cause -> "the previous value is JSON and the new one is not: " + cause);
+        }
+        return previous != null && isUtf8(previous) && !isUtf8(value)
+                ? Optional.of("the previous value is text in UTF-8 and the new one is not; save the file as UTF-8")
+                : Optional.empty();
+    }
+
+    /** Returns the parts of a value that were probably added by an editor or a shell. */
+    static List<String> of(Bytes value) {
         List<String> warnings = new ArrayList<>();
         String text = value.toUtf8();
         Optional<String> whyNotJson = whyNotJson(value);
-        if (previous != null && whyNotJson(previous).isEmpty()) {
-            whyNotJson.ifPresent(cause -> warnings.add(
-                    "the previous value is JSON and the new one is not, so members may skip it: " + cause));
-        } else if (previous != null && isUtf8(previous) && !isUtf8(value)) {
-            warnings.add("the previous value is text in UTF-8 and the new one is not; save the file as UTF-8");
-        }
         boolean isOneLine = isUtf8(value) && ONE_LINE.matcher(text).matches();
         // A member's Jackson skips the mark, but its codec for text keeps it.
         if (isOneLine && whyNotJson.isPresent() && text.startsWith(BYTE_ORDER_MARK)) {

@@ -7,7 +7,6 @@ import io.fluxgossip.model.Version;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,15 +62,20 @@ record WriteOptions(Map<String, String> given) {
                 throw new BadLineException("'" + option + "' is not an option of " + verb.word()
                         + (isPublish ? "; options are --to a,b, --ack all|holders|majority|N, --within 2s" : ""));
             }
+            if (!hasEffect(option, verb)) {
+                throw new BadLineException("'" + option + "' has no effect on this " + verb.word()
+                        + ", so nothing was written; " + remedyFor(option));
+            }
         }
     }
 
-    /** Returns the given options that have no effect on a command, sorted. They are accepted, as they always were. */
-    List<String> ignoredBy(Verb verb) {
-        return given.keySet().stream()
-                .filter(option -> !hasEffect(option, verb))
-                .sorted()
-                .toList();
+    private static String remedyFor(String option) {
+        return switch (option) {
+            case "--within" -> "add --ack, or leave it out";
+            case "--ttl", "--owned" ->
+                "leave it out, or use put. The writes to a counter or set end only if its spec is declared expiring(ttl) or owned()";
+            default -> "leave it out, or use put";
+        };
     }
 
     private boolean hasEffect(String option, Verb verb) {

@@ -6,6 +6,7 @@ import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatObject;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -315,16 +316,15 @@ class ConsoleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "add --ttl 5m --owned hits k 1, '[--owned, --ttl]'",
-        "discard --if-absent tags k x, [--if-absent]",
-        "add --if-version 7 --ack all hits k 1, [--if-version]",
-        "remove --ttl 5m --if-version 7 prices tea, [--ttl]",
-        "put --within 1s --ttl 5m prices tea 2, [--within]",
-        "publish --ack all --within 1s orders tea, []"
+        "add --ttl 5m hits k 1, --ttl, expiring(ttl)",
+        "add --owned hits k 1, --owned, owned()",
+        "discard --if-absent tags k x, --if-absent, leave it out",
+        "add --if-version 7 --ack all hits k 1, --if-version, leave it out",
+        "remove --ttl 5m --if-version 7 prices tea, --ttl, leave it out",
+        "put --within 1s --ttl 5m prices tea 2, --within, add --ack"
     })
-    void optionsWithoutEffectAreNamed(String line, String ignored) {
-        NodeRequest request = NodeRequest.parse(line);
-
-        assertThat(request.options().ignoredBy(request.verb())).hasToString(ignored);
+    void optionWithoutEffectIsRefused(String line, String option, String remedy) {
+        assertThatThrownBy(() -> NodeRequest.parse(line))
+                .hasMessageContainingAll("'" + option + "' has no effect", remedy);
     }
 }

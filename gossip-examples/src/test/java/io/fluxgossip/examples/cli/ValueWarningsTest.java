@@ -17,15 +17,16 @@ class ValueWarningsTest {
     void jsonWithByteOrderMarkCausesNoWarningSinceMembersReadIt(Charset encoding) {
         Bytes value = Bytes.wrap("\uFEFF{\"a\":2}\r\n".getBytes(encoding));
 
-        assertThat(ValueWarnings.of(Bytes.utf8("{\"a\":1}"), value)).isEmpty();
+        assertThat(ValueWarnings.mismatchOf(Bytes.utf8("{\"a\":1}"), value)).isEmpty();
+        assertThat(ValueWarnings.of(value)).isEmpty();
         assertThat(Codec.json(Object.class).decode(value)).isEqualTo(Map.of("a", 2));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "windows-1252"})
-    void textInAnotherEncodingThanThePreviousValueCausesAWarning(Charset encoding) {
-        assertThat(ValueWarnings.of(Bytes.utf8("tea"), Bytes.wrap("café".getBytes(encoding))))
-                .singleElement()
+    void textInAnotherEncodingThanThePreviousValueIsAMismatch(Charset encoding) {
+        assertThat(ValueWarnings.mismatchOf(Bytes.utf8("tea"), Bytes.wrap("café".getBytes(encoding))))
+                .get()
                 .asString()
                 .contains("save the file as UTF-8");
     }

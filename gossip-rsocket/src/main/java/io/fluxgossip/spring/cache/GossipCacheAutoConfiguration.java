@@ -49,8 +49,9 @@ public final class GossipCacheAutoConfiguration {
     SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans) {
         return () -> {
             if (beans.getBeanNamesForType(GossipCacheManager.class).length == 0) {
-                LOG.warn("fluxgossip.caches has no effect, so evictions reach no other instance: it needs the"
-                        + " dependencies caffeine and spring-context-support, and no other CacheManager bean");
+                throw new IllegalStateException(
+                        "fluxgossip.caches needs the dependencies caffeine and spring-context-support, and no other"
+                                + " CacheManager bean, or evictions would reach no other instance. To keep your own, wrap it in a GossipCacheManager");
             }
         };
     }
