@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -267,7 +266,7 @@ final class ExperimentOptions {
     void checkUse(Predicate<String> isGiven) {
         boolean pushes = ModeName.parse(mode) == ModeName.SYNC;
         boolean hasGraph = pushes && Set.of("flood", "tree").contains(dissemination);
-        Stream<Use> uses = Stream.of(
+        List<Use> uses = List.of(
                 new Use("--dissemination", pushes, "--mode sync"),
                 new Use("--window", pushes, "--mode sync"),
                 new Use("--repair", pushes, "--mode sync"),
@@ -277,30 +276,18 @@ final class ExperimentOptions {
                 new Use("--announce-after", pushes && isRepaired(), "--mode sync that repairs"),
                 new Use("--reconciliation", hasExchanges(), EXCHANGES),
                 new Use("--exchange", hasExchanges(), EXCHANGES),
-                new Use("--every", updates > 1, "more than one of --updates"));
-        idle(uses, isGiven).findFirst().ifPresent(idle -> {
-            throw new IllegalArgumentException(idle);
-        });
-    }
-
-    /**
-     * Returns warnings for further options without effect. They are not refused, since an earlier release accepts some
-     * of them.
-     */
-    List<String> warnings(Predicate<String> isGiven) {
-        Stream<Use> uses = Stream.of(
+                new Use("--every", updates > 1, "more than one of --updates"),
                 new Use("--timers", isRumor() || hasExchanges(), "a rumor, or exchanges"),
                 new Use("--keys", updates > 1, "more than one of --updates"),
-                new Use("--partners", ModeName.parse(mode) == ModeName.ASYNC, "--mode async"),
+                new Use("--partners", !pushes, "--mode async"),
                 new Use("--loss-of", hasExchanges() && loss > 0, "--loss, and exchanges"),
                 new Use("--failed-exchanges", hasExchanges(), EXCHANGES),
                 new Use("--answers", hasExchanges(), EXCHANGES));
-        return idle(uses, isGiven).toList();
-    }
-
-    private static Stream<String> idle(Stream<Use> uses, Predicate<String> isGiven) {
-        return uses.filter(use -> !use.hasEffect() && isGiven.test(use.option()))
-                .map(use -> use.option() + " has no effect here: it needs " + use.needs());
+        for (Use use : uses) {
+            if (!use.hasEffect() && isGiven.test(use.option())) {
+                throw new IllegalArgumentException(use.option() + " has no effect here: it needs " + use.needs());
+            }
+        }
     }
 
     private boolean isRumor() {

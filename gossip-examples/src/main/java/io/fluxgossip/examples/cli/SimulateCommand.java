@@ -68,19 +68,11 @@ final class SimulateCommand implements Callable<Integer> {
         if (!sweeps.isEmpty()) {
             sweep(out);
         } else {
-            warn();
             Convergence convergence = run(experiment, progress(""));
             out.println(json ? json(convergence) : ConvergenceReport.of(options.toString(), convergence, model));
         }
         out.flush();
         return 0;
-    }
-
-    private void warn() {
-        PrintWriter err = spec.commandLine().getErr();
-        options.warnings(spec.commandLine().getParseResult()::hasMatchedOption)
-                .forEach(idle -> err.println("warning: " + idle));
-        err.flush();
     }
 
     /** The result as {@code --json} prints it. */

@@ -333,10 +333,9 @@ class SimulateTest {
                 "--keys 5                               | --keys has no effect here: it needs more than one of",
                 "--dissemination flood --repair off --timers aligned | --timers has no effect here: it needs a rumor"
             })
-    @Tag("slow")
-    void anOptionWithoutEffectIsNamedInAWarning(String line, String message) {
-        json("--nodes 5 --runs 1 " + line);
-        assertThat(err.toString()).startsWith("warning: " + message).hasLineCount(1);
+    void anOptionWithoutEffectIsRefused(String line, String message) {
+        assertThat(execute("--nodes 5 --runs 1 " + line)).isEqualTo(2);
+        assertThat(err.toString()).startsWith("gossip simulate: " + message).hasLineCount(1);
     }
 
     @ParameterizedTest
