@@ -11,9 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -173,6 +176,7 @@ public record Experiment(
      * @param workers number of threads, which does not affect the result
      * @param size returns the size of a message in bytes
      * @param progress receives the number of completed runs, on any thread
+     * @throws CancellationException if the calling thread is interrupted; all runs end after their current event
      */
     public Convergence run(int runs, long seed, int workers, ToIntFunction<Message> size, IntConsumer progress) {
         return run(ExchangeRules.PLAIN, runs, seed, workers, size, progress);
@@ -192,17 +196,21 @@ public record Experiment(
         try {
             Progress done = new Progress(progress);
             List<String> names = world.names();
-            List<CompletableFuture<TrialFigures>> running = new ArrayList<>();
+            List<Future<TrialFigures>> running = new ArrayList<>();
             for (int run = 0; run < runs; run++) {
                 int number = run;
-                running.add(CompletableFuture.supplyAsync(
-                        () -> done.count(run(names, exchanges, number, seed, size)), threads));
+                running.add(threads.submit(() -> done.count(run(names, exchanges, number, seed, size))));
             }
-            return new Convergence(
-                    interval,
-                    load.updates(),
-                    world.live() - 1,
-                    running.stream().map(CompletableFuture::join).toList());
+            List<TrialFigures> figures = new ArrayList<>();
+            for (Future<TrialFigures> run : running) {
+                figures.add(run.get());
+            }
+            return new Convergence(interval, load.updates(), world.live() - 1, figures);
+        } catch (InterruptedException cancelled) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the experiment was interrupted");
+        } catch (ExecutionException failed) {
+            throw new CompletionException(failed.getCause());
         } finally {
             threads.shutdownNow();
         }

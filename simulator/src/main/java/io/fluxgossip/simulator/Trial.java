@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -311,9 +312,17 @@ final class Trial implements Observer {
         }
     }
 
-    /** Discounts duplicates that arrive in the same round as the first copy, when the node still lacked the entry. */
+    /** Ends the run if its thread is interrupted. Every input of a node passes here, also during the start. */
     @Override
     public void stepped(NodeView node) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CancellationException("the run was interrupted");
+        }
+        discountDuplicates(node);
+    }
+
+    /** Discounts duplicates that arrive in the same round as the first copy, when the node still lacked the entry. */
+    private void discountDuplicates(NodeView node) {
         long[] seen = receptions.get(node.id());
         if (seen != null) {
             long duplicates = duplicatesOf(node);

@@ -4,10 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
+import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.simulator.Experiment;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the page's view of the simulator. */
 class SimulatorViewTest extends BrowserTest {
+
+    /** One second, and as much again for a machine that stalls. */
+    private static final Duration CANCELLED_WITHIN = Duration.ofSeconds(2);
 
     @Test
     void simulatorOpensWithResultsOfBothModes() {
@@ -49,6 +59,33 @@ class SimulatorViewTest extends BrowserTest {
         page.waitForSelector("#figures th:text('partners 3')");
         assertThat(page.textContent("#figures thead")).contains("partners 1");
         assertThat(page.url()).contains("partners=3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3_000, 10_000})
+    void cancelStopsTheRunAndLaterWritesKeepTheirOrder(int nodes) {
+        page.click("nav a[href='#simulator']");
+        page.waitForSelector("#figures th:text('mode async')");
+        page.fill("#experiment input[name=nodes]", String.valueOf(nodes));
+        page.click("#run");
+        Await.until("the simulation runs", LIMIT, SimulatorViewTest::isSimulating);
+
+        page.click("#cancel");
+
+        Await.until("the simulation has ended", CANCELLED_WITHIN, () -> !isSimulating());
+        page.click("nav a[href='#cluster']");
+        for (String value : List.of("first", "second")) {
+            write("node-1", value);
+            page.waitForSelector("#write .answer:text('colour = " + value + "')");
+        }
+        awaitOnAll("colour", "second");
+        awaitInNodes("second", 5);
+    }
+
+    private static boolean isSimulating() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(call -> call.getClassName().startsWith(Experiment.class.getPackageName()));
     }
 
     @Test

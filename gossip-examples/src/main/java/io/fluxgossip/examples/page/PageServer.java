@@ -99,6 +99,7 @@ public final class PageServer implements AutoCloseable {
     @Override
     public void close() {
         closed.tryEmitEmpty();
+        simulations.close();
         if (actor != null) {
             actor.close();
         }

@@ -1,24 +1,32 @@
 package io.fluxgossip.examples.page;
 
-import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Runs experiments one after the other, and reports their progress. An experiment ends when its browser disconnects.
+ * Runs experiments one after the other, and reports their progress. An experiment is interrupted when its browser
+ * disconnects.
  */
-final class Simulations {
+final class Simulations implements AutoCloseable {
 
-    /** Longest time that an experiment waits for the running one to end. */
-    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
+    /** Number of experiments that may wait for the running one. Further ones fail. */
+    private static final int MAX_WAITING = 8;
+
+    private static final int IDLE_SECONDS = 60;
 
     private final Simulator simulator;
-    private final Semaphore free = new Semaphore(1);
+
+    /** A shared scheduler would give the next request to the thread of a cancelled experiment before that has ended. */
+    private final Scheduler thread = Schedulers.newBoundedElastic(1, MAX_WAITING, "simulation", IDLE_SECONDS, true);
+
+    /** Number of experiments that are running or waiting. */
+    private final AtomicInteger unfinished = new AtomicInteger();
 
     Simulations(Simulator simulator) {
         this.simulator = simulator;
@@ -29,49 +37,45 @@ final class Simulations {
      * {@code result} or {@code failure}.
      */
     Flux<String> run(Map<String, String> options) {
-        return Flux.<String>create(sink -> run(options, sink), FluxSink.OverflowStrategy.LATEST)
-                .subscribeOn(Schedulers.boundedElastic());
+        Flux<String> events = Flux.<String>create(sink -> run(options, sink), FluxSink.OverflowStrategy.LATEST)
+                .subscribeOn(thread, false)
+                .onErrorReturn(
+                        RejectedExecutionException.class,
+                        Events.of("failure", "Too many simulations are waiting. Try again later."));
+        return Flux.using(
+                unfinished::getAndIncrement,
+                ahead -> Flux.concat(waitingFor(ahead), events),
+                ahead -> unfinished.decrementAndGet());
     }
 
-    private boolean acquire(FluxSink<String> sink) {
-        if (free.tryAcquire()) {
-            return true;
-        }
-        sink.next(Events.of("waiting", "another simulation is running"));
-        try {
-            return free.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+    private static Mono<String> waitingFor(int ahead) {
+        return ahead == 0 ? Mono.empty() : Mono.just(Events.of("waiting", "another simulation is running"));
     }
 
     private void run(Map<String, String> options, FluxSink<String> sink) {
-        if (!acquire(sink)) {
-            sink.next(Events.of("failure", "another simulation is running"));
-            sink.complete();
-            return;
-        }
         try {
-            if (sink.isCancelled()) {
-                return;
-            }
-            String result = simulator.run(options, done -> {
-                if (sink.isCancelled()) {
-                    throw new CancellationException("the browser has disconnected");
-                }
-                sink.next(Events.of("progress", Integer.toString(done)));
-            });
-            sink.next(Events.of("result", result));
+            sink.next(progress(0));
+            sink.next(Events.of("result", simulator.run(options, done -> sink.next(progress(done)))));
         } catch (IllegalArgumentException wrong) {
-            sink.next(Events.of("failure", String.valueOf(wrong.getMessage()).replace('\n', ' ')));
+            sink.next(failure(String.valueOf(wrong.getMessage())));
         } catch (RuntimeException ended) {
-            if (!sink.isCancelled()) {
-                sink.next(Events.of("failure", "the simulation failed: " + ended));
-            }
+            sink.next(failure("the simulation failed: " + ended));
         } finally {
-            free.release();
             sink.complete();
         }
+    }
+
+    private static String progress(int runs) {
+        return Events.of("progress", Integer.toString(runs));
+    }
+
+    private static String failure(String reason) {
+        return Events.of("failure", reason.replaceAll("\\R", " "));
+    }
+
+    /** Interrupts the running experiment, and drops the waiting ones. */
+    @Override
+    public void close() {
+        thread.dispose();
     }
 }
