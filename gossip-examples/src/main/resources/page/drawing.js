@@ -13,6 +13,9 @@ const COLOURS = ['#3b82c4', '#c9702b', '#3a9a6d', '#a968c4'];
 /** Where the formula says that all but one in so many have it, the picture ends. */
 const REST = 1e-4;
 
+/** Stands for a time that is null because a run has ended before the last node had the update. */
+const NOT_REACHED = 'not reached';
+
 function escaped(text) {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 }
@@ -72,12 +75,14 @@ export function figures(results) {
   const row = (name, text) => [name, ...results.map(({ result }) => text(result))];
   const sum = counts => Object.values(counts).reduce((one, other) => one + other, 0);
   const count = value => value.toLocaleString('en', { maximumFractionDigits: 0 });
+  const time = millis => millis === null ? NOT_REACHED : `${count(millis)} ms`;
   return [
-    row('measured, mean', result => `${count(result.time.mean)} ms`),
-    row('99 of 100 runs', result => `${count(result.time.p99)} ms`),
-    row('rounds, mean', result => result.rounds.mean.toFixed(2)),
+    row('measured, mean', result => time(result.time.mean)),
+    row('half of the runs', result => time(result.time.p50)),
+    row('99 of 100 runs', result => time(result.time.p99)),
+    row('rounds, mean', result => result.rounds.mean?.toFixed(2) ?? NOT_REACHED),
     row('messages, an update', result => count(result.messagesPerUpdate)),
     row('bytes, a run', result => count(sum(result.bytes))),
-    row('runs in which all got it', result => `${(100 * result.complete).toFixed(0)} %`),
+    row('runs in which all got it', result => `${(100 * result.complete).toLocaleString('en', { maximumFractionDigits: 1 })} %`),
   ];
 }

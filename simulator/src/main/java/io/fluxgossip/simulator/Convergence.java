@@ -10,9 +10,13 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The result of the runs of an {@link Experiment}. Times are in milliseconds. */
 public final class Convergence {
+
+    /** The figure for a delivery that did not happen. It ranks after all others, and a mean over it is the same. */
+    public static final double NOT_REACHED = Double.POSITIVE_INFINITY;
 
     private static final double MICROS = 1_000;
     private static final int MIN_POINTS = 20;
@@ -47,7 +51,7 @@ public final class Convergence {
             double[] sorted = values.clone();
             Arrays.sort(sorted);
             return new Spread(
-                    DoubleStream.of(values).average().orElse(0),
+                    DoubleStream.of(values).average().orElseThrow(),
                     percentile(sorted, 50),
                     percentile(sorted, 90),
                     percentile(sorted, 99),
@@ -56,7 +60,7 @@ public final class Convergence {
 
         private static double percentile(double[] sorted, int percent) {
             int index = (int) Math.ceil(sorted.length * percent / 100.0) - 1;
-            return sorted.length == 0 ? 0 : sorted[Math.max(0, index)];
+            return sorted[Math.max(0, index)];
         }
     }
 
@@ -74,27 +78,38 @@ public final class Convergence {
         return runs.stream().filter(TrialFigures::isComplete).count() / (double) runs.size();
     }
 
-    /** Returns the longest delivery time of each run, among the nodes that were reached. */
+    /** Returns the longest delivery time of each run: {@link #NOT_REACHED} if the run has missed a node. */
     public Spread time() {
-        return spread(Convergence::last);
+        return spread(Convergence::untilComplete);
     }
 
     /** Returns {@link #time} in rounds. */
     public Spread rounds() {
-        return spread(run -> last(run) / intervalMillis);
+        return spread(run -> untilComplete(run) / intervalMillis);
     }
 
-    /** Returns the mean delivery time of each run, among the nodes that did not hold the update at the start. */
+    /** Returns the mean delivery time of each run, among the nodes that received the update. */
     public Spread meanReception() {
-        return spread(run -> Arrays.stream(run.receptionMicros()).average().orElse(0) / MICROS);
+        return ofReceptions(runsWithReceptions()
+                .mapToDouble(
+                        run -> Arrays.stream(run.receptionMicros()).average().orElseThrow() / MICROS));
     }
 
-    /** Returns the delivery times of all updates in all runs, to nodes that did not hold them at the start. */
+    /** Returns the delivery times of all updates in all runs, to the nodes that received them. */
     public Spread receptions() {
-        return Spread.of(runs.stream()
+        return ofReceptions(runs.stream()
                 .flatMapToLong(run -> Arrays.stream(run.receptionMicros()))
-                .mapToDouble(micros -> micros / MICROS)
-                .toArray());
+                .mapToDouble(micros -> micros / MICROS));
+    }
+
+    private Stream<TrialFigures> runsWithReceptions() {
+        return runs.stream().filter(run -> run.receptionMicros().length > 0);
+    }
+
+    /** Without any reception, the figure is 0 if no node needed one, and otherwise {@link #NOT_REACHED}. */
+    private Spread ofReceptions(DoubleStream figures) {
+        double[] values = figures.toArray();
+        return values.length > 0 ? Spread.of(values) : time();
     }
 
     /** Returns the mean number of messages of all kinds per update. */
@@ -134,14 +149,15 @@ public final class Convergence {
         return others == 0 ? 0 : mean(run -> run.entriesReceived() / (double) updates / others - 1);
     }
 
-    /** Returns the highest hop count of each run. */
+    /** Returns the highest hop count of each run, among the nodes that received the update. */
     public Spread hops() {
-        return spread(TrialFigures::hops);
+        return ofReceptions(runsWithReceptions().mapToDouble(TrialFigures::hops));
     }
 
     /** Returns the mean hop count of the copies that were new to their receiver. */
     public double meanHops() {
-        return mean(TrialFigures::meanHops);
+        return ofReceptions(runsWithReceptions().mapToDouble(TrialFigures::meanHops))
+                .mean();
     }
 
     /**
@@ -174,7 +190,7 @@ public final class Convergence {
     }
 
     private DoubleStream moments() {
-        double last = time().max();
+        double last = spread(Convergence::last).max();
         double step = intervalMillis;
         while (last / step < MIN_POINTS && step > 1) {
             step = Math.max(1, step / 2);
@@ -195,6 +211,10 @@ public final class Convergence {
         }
         int received = index < 0 ? -index - 1 : index;
         return (run.informed() + received) / (double) run.expected();
+    }
+
+    private static double untilComplete(TrialFigures run) {
+        return run.isComplete() ? last(run) : NOT_REACHED;
     }
 
     private static double last(TrialFigures run) {

@@ -82,6 +82,21 @@ class SimulatorViewTest extends BrowserTest {
         awaitInNodes("second", 5);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"90 %", "95 %", "99 %"})
+    void runsThatMissANodeSayNotReached(String loss) {
+        page.click("nav a[href='#simulator']");
+        page.fill("#experiment input[name=nodes]", "10");
+        page.fill("#experiment input[name=runs]", "1");
+        page.fill("#experiment input[name=loss]", loss);
+        page.click("#run");
+        page.waitForSelector("#figures th:text('nodes 10')");
+
+        assertThat(page.innerText("#figures"))
+                .contains("measured, mean\tnot reached", "runs in which all got it\t0 %")
+                .doesNotContain(" ms");
+    }
+
     private static boolean isSimulating() {
         return Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)

@@ -9,7 +9,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The output of {@code simulate --sweep}. */
+/** The output of {@code simulate --sweep}. A cell is empty if its node was not reached. */
 final class ConvergenceCsv {
 
     private static final String FIGURES = "complete,time_mean,time_p50,time_p90,time_p99,time_max,rounds_mean,"
@@ -42,8 +42,11 @@ final class ConvergenceCsv {
                 convergence.redundancy(),
                 convergence.hops().mean(),
                 convergence.hops().max());
-        return Stream.concat(swept, figures.mapToObj(figure -> String.format(Locale.ROOT, "%.6f", figure)))
-                .collect(Collectors.joining(","));
+        return Stream.concat(swept, figures.mapToObj(ConvergenceCsv::cell)).collect(Collectors.joining(","));
+    }
+
+    private static String cell(double figure) {
+        return figure == Convergence.NOT_REACHED ? "" : String.format(Locale.ROOT, "%.6f", figure);
     }
 
     private static double total(Map<?, Double> counts) {

@@ -8,13 +8,14 @@ import io.fluxgossip.simulator.LogisticModel.Point;
 import io.fluxgossip.simulator.MessageKind;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The output of {@code simulate --json}. Times are in milliseconds. The same arguments give the same output on each
- * machine.
+ * The output of {@code simulate --json}. Times are in milliseconds, and null if a node was not reached. The same
+ * arguments give the same output on each machine.
  */
 final class ConvergenceJson {
 
@@ -79,7 +80,10 @@ final class ConvergenceJson {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    private static double rounded(double value) {
+    private static @Nullable Double rounded(double value) {
+        if (value == Convergence.NOT_REACHED) {
+            return null;
+        }
         return Math.round(value * DIGITS) / DIGITS;
     }
 }

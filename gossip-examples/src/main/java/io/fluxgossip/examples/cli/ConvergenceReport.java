@@ -7,6 +7,7 @@ import io.fluxgossip.simulator.LogisticModel.Point;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /** The default output of {@code simulate}: a text chart of the measured curve and the model, and a table. */
 final class ConvergenceReport {
@@ -65,9 +66,9 @@ final class ConvergenceReport {
         return format("%-28s %12s %12s %12s %12s %12s%n", "", "mean", "p50", "p90", "p99", "max")
                 + row("last node, ms", convergence.time())
                 + row("last node, rounds", convergence.rounds())
-                + row("all nodes on average, ms", convergence.meanReception())
-                + row("any node, ms", convergence.receptions())
-                + row("hops of the farthest", convergence.hops())
+                + row("reached nodes, mean, ms", convergence.meanReception())
+                + row("any reached node, ms", convergence.receptions())
+                + row("hops of the farthest reached", convergence.hops())
                 + format("%nruns in which all got it    %12.1f %%%n", 100 * convergence.complete())
                 + format("nodes never reached         %12.3f %%%n", 100 * convergence.residue())
                 + format("entries sent, a run         %,12.1f%n", convergence.payloads())
@@ -85,9 +86,14 @@ final class ConvergenceReport {
     }
 
     private static String row(String what, Spread spread) {
-        return format(
-                "%-28s %,12.2f %,12.2f %,12.2f %,12.2f %,12.2f%n",
-                what, spread.mean(), spread.p50(), spread.p90(), spread.p99(), spread.max());
+        String cells = DoubleStream.of(spread.mean(), spread.p50(), spread.p90(), spread.p99(), spread.max())
+                .mapToObj(ConvergenceReport::cell)
+                .collect(Collectors.joining(" "));
+        return format("%-28s %s%n", what, cells);
+    }
+
+    private static String cell(double figure) {
+        return figure == Convergence.NOT_REACHED ? format("%12s", "not reached") : format("%,12.2f", figure);
     }
 
     private static String format(String format, Object... arguments) {

@@ -290,6 +290,41 @@ class SimulateTest {
         assertThat(curve.get(curve.size() - 1).path("coverage").doubleValue()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "0.9", "0.999"})
+    void nodeThatARunMissesIsReportedAsNotReached(String loss) {
+        String options = "--nodes 20 --runs 2 --dissemination direct --repair off ";
+
+        assertThat(execute(options + "--loss " + loss)).isZero();
+        assertThat(out.toString()).containsPattern("last node, ms( +not reached){5}");
+
+        out.getBuffer().setLength(0);
+        JsonNode found = json(options + "--loss " + loss);
+        assertThat(found.path("complete").doubleValue()).isZero();
+        assertThat(found.path("time")).hasSize(5).allMatch(JsonNode::isNull);
+        assertThat(found.path("rounds")).hasSize(5).allMatch(JsonNode::isNull);
+
+        out.getBuffer().setLength(0);
+        assertThat(execute(options + "--sweep loss=" + loss)).isZero();
+        assertThat(out.toString()).contains(loss + ",0.000000,,,,,,,");
+    }
+
+    @Test
+    void runsWithoutAnyReceptionHaveNoDeliveryTimes() {
+        JsonNode found = json("--nodes 3 --runs 2 --dissemination direct --repair off --loss 0.9999");
+        for (String figure : List.of("meanReception", "reception", "hops")) {
+            assertThat(found.path(figure)).as(figure).hasSize(5).allMatch(JsonNode::isNull);
+        }
+    }
+
+    @Test
+    void medianIsATimeIfMostRunsReachAllNodes() {
+        JsonNode found = json("--nodes 3 --runs 50 --dissemination direct --repair off --latency 7ms --loss 0.05");
+        assertThat(found.path("complete").doubleValue()).isStrictlyBetween(0.5, 1.0);
+        assertThat(found.path("time").path("p50").doubleValue()).isEqualTo(7);
+        assertThat(found.path("time").path("mean").isNull()).isTrue();
+    }
+
     @Test
     void runWithAllNodesInformedTakesNoTime() {
         JsonNode found = json("--nodes 10 --informed 10 --runs 3");
