@@ -1,7 +1,6 @@
 // Handles the forms: each button sends one action to the server, and the form shows the answer.
 import { write } from './text.js';
 
-const token = document.querySelector('meta[name="gossip-token"]').content;
 const topics = document.getElementById('topic');
 const said = document.getElementById('said');
 
@@ -16,7 +15,7 @@ export async function act(action) {
   try {
     response = await fetch('actions', {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json', 'X-Gossip-Token': token },
+      headers: { 'Content-Type': 'application/json' },
       body: JSON.stringify(action),
     });
   } catch {

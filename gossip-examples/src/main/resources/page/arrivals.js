@@ -1,4 +1,5 @@
 // Plots the last writes as the share of nodes reached over time, together with the simulator's prediction.
+import { hasSimulator } from './simulator.js';
 import uPlot from './uPlot.esm.js';
 
 const WRITES = 5;
@@ -12,7 +13,7 @@ const expected = new Map();
 
 export function show(frame, topic) {
   const writes = frame.writes.filter(write => write.topic === topic).slice(-WRITES);
-  const model = writes.length === 0 ? undefined : expectation(frame, topic);
+  const model = writes.length === 0 || !hasSimulator ? undefined : expectation(frame, topic);
   const state = writes.map(write => `${write.number}:${Object.keys(write.arrivals).length}`).join() + !model;
   if (state === drawn || place.clientWidth === 0) {
     return;

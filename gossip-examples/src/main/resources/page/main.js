@@ -6,7 +6,7 @@ import { follow as followGuide } from './guide.js';
 import { clear as clearLog, follow as followLog } from './log.js';
 import { opened, prepare as preparePlayer } from './player.js';
 import { follow as followRace } from './race.js';
-import { prepare as prepareSimulator } from './simulator.js';
+import { hasSimulator, prepare as prepareSimulator } from './simulator.js';
 import { write } from './text.js';
 import { clear as clearTimeline, follow as followTimeline, showRecording } from './timeline.js';
 import { show as showTopics } from './topics.js';
@@ -73,16 +73,15 @@ let newest;
 /** Receives frames, and reconnects when the connection is lost, since browsers give up after some kinds of failure. */
 function listen() {
   const frames = new EventSource('frames');
-  frames.onopen = () => {
-    if (!lost.hidden) {
-      lost.hidden = true;
-      reloadIfRestarted();
-    }
-  };
-  frames.onerror = () => {
-    lost.hidden = false;
+  frames.onopen = () => { lost.hidden = true; };
+  frames.onerror = async () => {
     frames.close();
-    setTimeout(listen, RETRY);
+    const isRefused = await fetch('./', { method: 'HEAD' }).then(answer => answer.status === 403, () => false);
+    write(lost, isRefused ? 'The server has started again. Open the new URL that it has printed.' : 'The server does not answer.');
+    lost.hidden = false;
+    if (!isRefused) {
+      setTimeout(listen, RETRY);
+    }
   };
   frames.onmessage = event => {
     if (newest === undefined) {
@@ -90,15 +89,6 @@ function listen() {
     }
     newest = event.data;
   };
-}
-
-/** Reloads the page if the server has restarted, since the old token is then invalid. */
-async function reloadIfRestarted() {
-  const page = new DOMParser().parseFromString(await (await fetch('./')).text(), 'text/html');
-  const token = from => from.querySelector('meta[name="gossip-token"]')?.content;
-  if (token(page) !== token(document)) {
-    location.reload();
-  }
 }
 
 function showNewest() {
@@ -109,13 +99,15 @@ function showNewest() {
   }
 }
 
-/** Shows the view that the URL fragment names. The part after a question mark holds the inputs of the simulator. */
+/**
+ * Shows the simulator if the URL fragment names it, and otherwise the cluster. The part after a question mark holds the
+ * inputs of the simulator.
+ */
 function showView() {
-  const wanted = location.hash.slice(1).split('?')[0] || 'cluster';
+  const wanted = hasSimulator && location.hash.split('?')[0] === '#simulator' ? 'simulator' : 'cluster';
   for (const view of ['cluster', 'simulator']) {
     document.getElementById(view).hidden = view !== wanted;
-    const link = document.querySelector(`nav a[href="#${view}"]`);
-    link.toggleAttribute('aria-current', view === wanted);
+    document.querySelector(`nav a[href="#${view}"]`).ariaCurrent = view === wanted ? 'page' : null;
   }
 }
 
@@ -123,4 +115,7 @@ window.addEventListener('hashchange', showView);
 showView();
 listen();
 preparePlayer(show);
-prepareSimulator();
+document.querySelector('nav').hidden = !hasSimulator;
+if (hasSimulator) {
+  prepareSimulator();
+}

@@ -1,6 +1,9 @@
 // Runs experiments on the server. The URL holds their inputs, so a link reproduces the results.
 import { drawing, figures } from './drawing.js';
 
+/** False on the page of a node, whose process must not run simulations. */
+export const hasSimulator = document.querySelector('meta[name="gossip-simulator"]').content === 'true';
+
 const form = document.getElementById('experiment');
 const cancel = document.getElementById('cancel');
 const keep = document.getElementById('keep');

@@ -277,8 +277,8 @@ class ClusterViewTest extends BrowserTest {
                 List.of(new Watched("flags", node -> node.topic(Demo.FLAGS))), ObservedNetwork.unknown(), meters);
         watch.add(fleet.first());
         watch.show("flags", "colour");
-        try (PageServer alone = new PageServer(new Address("127.0.0.1", 0), watch, null, new PageSimulator())) {
-            page.navigate(alone.url());
+        try (PageServer alone = PageServer.readOnly(new Address("127.0.0.1", 0), watch)) {
+            page.navigate(alone.url() + "/#simulator");
             page.waitForSelector("#health:text('node-1 is up')");
             flags().get(0).put("colour", "green").block(LIMIT);
             awaitInNodes("green", 1);
@@ -289,6 +289,7 @@ class ClusterViewTest extends BrowserTest {
             fleet.network().resume("node-5");
             awaitInNodes("has it", 4);
             assertThat(page.isVisible("#write")).isFalse();
+            assertThat(page.isVisible("nav a[href='#simulator']")).isFalse();
             page.navigate("about:blank");
         }
     }
@@ -307,18 +308,27 @@ class ClusterViewTest extends BrowserTest {
     }
 
     @Test
-    void aPageIsUsableAfterTheServerHasStartedAgain() {
+    void pageAsksForTheNewUrlAfterTheServerHasStartedAgain() {
         Address address = new Address("127.0.0.1", URI.create(server.url()).getPort());
-        page.evaluate("() => { window.isOld = true; }");
         server.close();
         page.waitForSelector("#lost");
         server = DemoCommand.page(fleet, DemoCommand.watch(fleet), address);
-        page.waitForFunction("() => !window.isOld");
-        page.click("#more > summary");
-        page.waitForSelector("#table tbody tr");
+        awaitText("lost", "Open the new URL");
+        page = visit(new Browser.NewContextOptions());
         browserErrors.clear();
         write("node-1", "again");
         awaitInNodes("again", 5);
+    }
+
+    @Test
+    void unknownFragmentShowsTheCluster() {
+        page.click("nav a[href='#simulator']");
+        page.navigate(server.url() + "/#nonsense");
+
+        page.waitForSelector("#picture");
+        assertThat(page.getAttribute("nav a[href='#cluster']", "aria-current")).isEqualTo("page");
+        assertThat(page.getAttribute("nav a[href='#simulator']", "aria-current"))
+                .isNull();
     }
 
     @Test

@@ -126,7 +126,7 @@ final class DemoCommand implements Callable<Integer> {
     static PageServer page(Fleet fleet, Watch watch, Address http) {
         PageActions actions = new PageActions(fleet, watch, TOPICS, MAX_NODES);
         try {
-            return BadArgumentException.check(() -> new PageServer(http, watch, actions, new PageSimulator()));
+            return BadArgumentException.check(() -> PageServer.withControls(http, watch, actions, new PageSimulator()));
         } catch (BadArgumentException cannotListen) {
             actions.close();
             throw cannotListen;

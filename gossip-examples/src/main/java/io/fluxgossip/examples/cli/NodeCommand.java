@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The command {@code gossip node}, which reads commands from stdin and writes JSON lines to stdout. Runs until the
@@ -131,7 +132,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--http",
             paramLabel = "host:port",
             converter = Addresses.class,
-            description = "Address of a web page that shows this node (default: no page).")
+            description = "Address of a web page that shows this node and its values. The event 'ready' has its URL,"
+                    + " which contains a token (default: no page).")
     private Optional<Address> http = Optional.empty();
 
     @Mixin
@@ -161,14 +163,14 @@ final class NodeCommand implements Callable<Integer> {
         watch.add(node);
         Optional<Recorder> recorder = recording.begin(watch);
         Optional<PageServer> page = http.map(address -> page(address, watch));
-        converse(node, specs, eventSpecs);
+        converse(node, specs, eventSpecs, page);
         page.ifPresent(PageServer::close);
         recorder.ifPresent(Recorder::close);
         return 0;
     }
 
     private static PageServer page(Address address, Watch watch) {
-        return BadArgumentException.check(() -> new PageServer(address, watch, null, new PageSimulator()));
+        return BadArgumentException.check(() -> PageServer.readOnly(address, watch));
     }
 
     private RSocketGossip plan() {
@@ -214,14 +216,17 @@ final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private void converse(GossipNode node, List<TextSpec> specs, List<EventSpec<String>> eventSpecs)
+    private void converse(
+            GossipNode node, List<TextSpec> specs, List<EventSpec<String>> eventSpecs, Optional<PageServer> page)
             throws IOException {
         JsonLines out = new JsonLines(System.out);
         Console console = new Console(node, specs, interval, out);
         eventSpecs.forEach(spec -> console.add(new ReportedEvents(node.topic(spec), out)));
-        out.write(JsonLines.event("ready")
+        ObjectNode ready = JsonLines.event("ready")
                 .put("name", node.id().name())
-                .put("address", node.address().toString()));
+                .put("address", node.address().toString());
+        page.ifPresent(server -> ready.put("page", server.url()));
+        out.write(ready);
         console.follow();
         console.converse(System.in, out);
     }

@@ -46,24 +46,26 @@ final class PageFiles {
 
     private PageFiles() {}
 
-    /** Adds headers that forbid caching, framing, and content from other origins. */
+    /** Adds headers that forbid caching, framing, content from other origins, and passing the URL on. */
     static HttpServerResponse secured(HttpServerResponse response) {
         return response.header(
                         "Content-Security-Policy",
                         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
                                 + " img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'")
                 .header("X-Content-Type-Options", "nosniff")
+                .header("Referrer-Policy", "same-origin")
                 .header("Cache-Control", "no-store");
     }
 
-    /** Sends a file. In {@code index.html}, the token replaces its placeholder. */
-    static Publisher<Void> send(String name, String token, HttpServerResponse response) {
+    /** Sends a file. In {@code index.html}, a placeholder is replaced by whether there is a simulator. */
+    static Publisher<Void> send(String name, boolean hasSimulator, HttpServerResponse response) {
         if (!OWN.contains(name) && !CHART_FILES.contains(name)) {
             return response.status(HttpResponseStatus.NOT_FOUND).send();
         }
         String text = OWN.contains(name) ? own(name) : read(CHARTS + name);
         return response.header("Content-Type", String.valueOf(TYPES.get(name.substring(name.lastIndexOf('.') + 1))))
-                .sendString(Mono.just(name.equals("index.html") ? text.replace("{token}", token) : text));
+                .sendString(Mono.just(
+                        name.equals("index.html") ? text.replace("{simulator}", String.valueOf(hasSimulator)) : text));
     }
 
     /** The text of one of the page's own files. */

@@ -10,7 +10,6 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -29,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Serves the page: its state as server-sent events, at most five times a second, and actions as JSON. A browser that
- * does not read gets the newest state when it reads again.
+ * does not read gets the newest state when it reads again. Every request needs the token in {@link #url}.
  */
 public final class PageServer implements AutoCloseable {
 
@@ -40,8 +39,7 @@ public final class PageServer implements AutoCloseable {
 
     private final AccessCheck access;
     private final Watch watch;
-    private final Simulations simulations;
-    private final @Nullable Actor actor;
+    private final @Nullable Controls controls;
     private final Flux<String> frames;
     private final Sinks.Empty<Void> closed = Sinks.empty();
     private final DisposableServer server;
@@ -49,39 +47,55 @@ public final class PageServer implements AutoCloseable {
     /** Open connections. They are closed with the server, or browsers would keep sending requests over them. */
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
+    /** The parts of a page with which its users start work in this process. */
+    private record Controls(Actor actor, Simulations simulations) {}
+
     /**
-     * Starts the server.
+     * Starts a server whose page only shows the nodes.
      *
-     * @param actor null for a read-only page
      * @throws IllegalArgumentException if the address cannot be bound
      */
-    public PageServer(Address address, Watch watch, @Nullable Actor actor, Simulator simulator) {
+    public static PageServer readOnly(Address address, Watch watch) {
+        return new PageServer(address, watch, null);
+    }
+
+    /**
+     * Starts a server whose page also has actions and a simulator. Closing the server closes the actor.
+     *
+     * @throws IllegalArgumentException if the address cannot be bound
+     */
+    public static PageServer withControls(Address address, Watch watch, Actor actor, Simulator simulator) {
+        return new PageServer(address, watch, new Controls(actor, new Simulations(simulator)));
+    }
+
+    private PageServer(Address address, Watch watch, @Nullable Controls controls) {
         this.access = new AccessCheck(address.host());
         this.watch = watch;
-        this.simulations = new Simulations(simulator);
-        this.actor = actor;
+        this.controls = controls;
         this.frames = Flux.interval(Duration.ZERO, FRAME_INTERVAL)
                 .onBackpressureDrop()
-                .concatMap(tick -> watch.look(actor != null), 1)
-                .map(frame -> toJson(frame, actor))
+                .concatMap(tick -> watch.look(controls != null), 1)
+                .map(frame -> toJson(frame, controls))
                 .distinctUntilChanged()
                 .replay(1)
                 .refCount();
+        HttpServerRoutes routes = routes();
         try {
             server = HttpServer.create()
                     .host(address.host())
                     .port(address.port())
                     .channelGroup(connections)
-                    .route(this::routes)
+                    .handle((request, response) -> routes.apply(request, PageFiles.secured(response)))
                     .bindNow(START);
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException("cannot serve the page at " + address + ": " + reason(failure), failure);
         }
     }
 
-    private static String toJson(Frame frame, @Nullable Actor actor) {
+    private static String toJson(Frame frame, @Nullable Controls controls) {
         ObjectNode json = JSON.valueToTree(frame);
-        return JSON.writeValueAsString(actor == null ? json : json.putPOJO("uses", actor.results()));
+        return JSON.writeValueAsString(
+                controls == null ? json : json.putPOJO("uses", controls.actor().results()));
     }
 
     private static String reason(RuntimeException failure) {
@@ -89,48 +103,52 @@ public final class PageServer implements AutoCloseable {
         return String.valueOf(cause == null ? failure.getMessage() : cause.getMessage());
     }
 
-    /** Returns the URL of the page. */
+    /** Returns the URL of the page. It contains the token, which is new for each server. */
     public String url() {
         Address bound = new Address(server.host(), server.port());
-        return "http://" + (bound.isUnspecified() ? new Address("localhost", bound.port()) : bound);
+        return "http://" + (bound.isUnspecified() ? new Address("localhost", bound.port()) : bound) + access.root();
     }
 
     /** Ends the event streams of all browsers, and stops the server. */
     @Override
     public void close() {
         closed.tryEmitEmpty();
-        simulations.close();
-        if (actor != null) {
-            actor.close();
+        if (controls != null) {
+            controls.simulations().close();
+            controls.actor().close();
         }
         server.disposeNow();
         connections.close().awaitUninterruptibly(START.toMillis());
     }
 
-    private void routes(HttpServerRoutes routes) {
-        routes.head("/", guarded((request, response) -> response.send()))
-                .get("/", guarded((request, response) -> PageFiles.send("index.html", access.token(), response)))
-                .get("/frames", guarded((request, response) -> events(response, frames.map(Events::of))))
-                .get(
-                        "/simulation",
-                        guarded((request, response) -> events(response, simulations.run(Query.of(request.uri())))))
-                .get("/nodes/{name}", guarded(this::closeup))
-                .post("/actions", guarded(this::act))
-                .get(
-                        "/{file}",
-                        guarded((request, response) ->
-                                PageFiles.send(String.valueOf(request.param("file")), access.token(), response)));
+    /** Returns the routes, of which the first that matches applies. */
+    private HttpServerRoutes routes() {
+        HttpServerRoutes routes = HttpServerRoutes.newRoutes();
+        String root = access.root();
+        routes.route(request -> !access.refusalOf(request).isEmpty(), this::refuse)
+                .head(root + "/", (request, response) -> response.send())
+                .get(root + "/", (request, response) -> file("index.html", response))
+                .get(root, (request, response) -> response.sendRedirect(root + "/"))
+                .get(root + "/frames", (request, response) -> events(response, frames.map(Events::of)))
+                .get(root + "/nodes/{name}", this::closeup);
+        if (controls != null) {
+            Actor actor = controls.actor();
+            Simulations simulations = controls.simulations();
+            routes.post(root + "/actions", (request, response) -> act(actor, request, response))
+                    .get(
+                            root + "/simulation",
+                            (request, response) -> events(response, simulations.run(Query.of(request.uri()))));
+        }
+        return routes.get(
+                root + "/{file}", (request, response) -> file(String.valueOf(request.param("file")), response));
     }
 
-    /** Wraps a handler so that requests that fail the access check get status 403. */
-    private BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> guarded(
-            BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> answer) {
-        return (request, response) -> {
-            String refusal = access.refusalOf(request);
-            return refusal.isEmpty()
-                    ? answer.apply(request, PageFiles.secured(response))
-                    : sendText(response, HttpResponseStatus.FORBIDDEN, refusal);
-        };
+    private Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
+        return sendText(response, HttpResponseStatus.FORBIDDEN, access.refusalOf(request));
+    }
+
+    private Publisher<Void> file(String name, HttpServerResponse response) {
+        return PageFiles.send(name, controls != null, response);
     }
 
     private Publisher<Void> events(HttpServerResponse response, Flux<String> events) {
@@ -157,12 +175,12 @@ public final class PageServer implements AutoCloseable {
 
     // Actions
 
-    private Publisher<Void> act(HttpServerRequest request, HttpServerResponse response) {
+    private static Publisher<Void> act(Actor actor, HttpServerRequest request, HttpServerResponse response) {
         return request.receive()
                 .aggregate()
                 .asString()
                 .defaultIfEmpty("")
-                .flatMap(text -> Mono.fromCallable(() -> act(text)).subscribeOn(Schedulers.boundedElastic()))
+                .flatMap(text -> Mono.fromCallable(() -> act(actor, text)).subscribeOn(Schedulers.boundedElastic()))
                 .flatMap(done -> Mono.from(sendText(response, HttpResponseStatus.OK, done)))
                 .onErrorResume(
                         IllegalArgumentException.class,
@@ -170,10 +188,7 @@ public final class PageServer implements AutoCloseable {
                                 response, HttpResponseStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()))));
     }
 
-    private String act(String text) {
-        if (actor == null) {
-            throw new IllegalArgumentException("this page only shows the cluster");
-        }
+    private static String act(Actor actor, String text) {
         if (text.length() > MAX_ACTION_CHARACTERS) {
             throw new IllegalArgumentException("an action can have at most " + MAX_ACTION_CHARACTERS + " characters");
         }
