@@ -219,6 +219,18 @@ final class ExperimentOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private int warmUp;
 
+    int nodes() {
+        return nodes;
+    }
+
+    /** Estimates the number of peers that a node contacts at once, on which the heap of a run depends. */
+    int peers() {
+        if (ModeName.parse(mode) == ModeName.ASYNC) {
+            return Math.max(DEFAULT_FANOUT, exchangeRules().partners());
+        }
+        return dissemination.equals("flood") ? nodes - 1 : Math.max(DEFAULT_FANOUT, fanout.orElse(DEFAULT_FANOUT));
+    }
+
     int runs() {
         return runs;
     }

@@ -41,7 +41,9 @@ final class ExportCommand implements Callable<Integer> {
                 pair("Pushed at once, or exchanged every second", "mode", "sync", "async"),
                 pair("Thirty nodes, or ten times as many", "nodes", "30", "300"),
                 pair("Nothing is lost, or a third of all messages", "loss", "0", "0.33"));
-        write("comparisons.html", BadArgumentException.check(() -> new Comparisons(new PageSimulator()).html(pairs)));
+        Comparisons comparisons = new Comparisons(
+                (options, progress) -> SimulateCommand.of(options).json(progress));
+        write("comparisons.html", BadArgumentException.check(() -> comparisons.html(pairs)));
         write("wave.svg", Wave.svg());
         return 0;
     }

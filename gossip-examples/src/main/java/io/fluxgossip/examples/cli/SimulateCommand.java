@@ -7,6 +7,7 @@ import io.fluxgossip.simulator.LogisticModel;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
 import picocli.CommandLine;
@@ -73,6 +74,26 @@ final class SimulateCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
+    }
+
+    /**
+     * Creates the command with these options, whose names have no dashes.
+     *
+     * @throws IllegalArgumentException if an option is unknown or cannot be read
+     */
+    static SimulateCommand of(Map<String, String> options) {
+        String[] arguments = options.entrySet().stream()
+                .map(option -> "--" + option.getKey() + "=" + option.getValue())
+                .toArray(String[]::new);
+        try {
+            return CommandLine.populateCommand(new SimulateCommand(), arguments);
+        } catch (CommandLine.ParameterException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage(), wrong);
+        }
+    }
+
+    ExperimentOptions options() {
+        return options;
     }
 
     /** The result as {@code --json} prints it. */
