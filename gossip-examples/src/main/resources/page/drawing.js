@@ -1,7 +1,7 @@
 // Draws results of the simulator as a picture that stands alone: here, in a file, and in the pages of docs/.
 
 const WIDTH = 640;
-const HEIGHT = 340;
+const HEIGHT = 368;
 const LEFT = 48;
 const BOTTOM = 292;
 const TOP = 12;
@@ -41,8 +41,9 @@ export function drawing(results) {
   const x = millis => (LEFT + (RIGHT - LEFT) * Math.min(1, millis / last)).toFixed(1);
   const y = share => (BOTTOM - (BOTTOM - TOP) * share).toFixed(1);
   const line = points => points.map(([millis, share]) => `${x(millis)},${y(share)}`).join(' ');
+  const height = HEIGHT + 14 * Math.max(0, results.length - 2);
   const parts = [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT + 14 * Math.max(0, results.length - 2)}" fill="currentColor" font-family="system-ui, sans-serif" font-size="12" role="img" aria-label="Share of the nodes that have the update, over time">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" fill="currentColor" font-family="system-ui, sans-serif" font-size="12" role="img" aria-label="Share of the nodes that have the update, over time">`,
   ];
   for (const share of [0, 0.25, 0.5, 0.75, 1]) {
     parts.push(
@@ -54,6 +55,7 @@ export function drawing(results) {
     parts.push(`<text x="${x(millis)}" y="${BOTTOM + 18}" text-anchor="middle">${millis.toLocaleString('en')}</text>`);
   }
   parts.push(`<text x="${RIGHT}" y="${BOTTOM + 36}" text-anchor="end">ms since the update was written</text>`);
+  parts.push(`<text x="${LEFT}" y="${height - 8}">Solid: median of the runs. Band: 90 % of the runs. Dashed: formula for epidemics.</text>`);
   results.forEach(({ label, result }, place) => {
     const colour = COLOURS[place];
     const low = result.bands.map(band => [band.t, band.p5]);

@@ -1,32 +1,32 @@
 // Runs experiments on the server. The URL holds their inputs, so a link reproduces the results.
 import { drawing, figures } from './drawing.js';
+import { InputError, PLAIN, readInputs } from './inputs.js';
 
 /** False on the page of a node, whose process must not run simulations. */
 export const hasSimulator = document.querySelector('meta[name="gossip-simulator"]').content === 'true';
 
 const form = document.getElementById('experiment');
+const run = document.getElementById('run');
 const cancel = document.getElementById('cancel');
 const keep = document.getElementById('keep');
 const progress = document.getElementById('progress');
+const status = document.getElementById('status');
 const failure = document.getElementById('failure');
-
 const clear = document.getElementById('clear');
 
 /** Largest number of results in one chart. */
 const MAX_RESULTS = 4;
 
-const UNITS = { ms: 1, s: 1000, m: 60_000 };
-
 const models = document.getElementById('models');
 
-/** The defaults of the options for models. Links omit these values. */
-const PLAIN = { partners: '1', 'loss-of': 'messages', 'failed-exchanges': '0', answers: '' };
+/** The texts of the form before the first input. They apply to fields that a link omits. */
+const DEFAULTS = new FormData(form);
+
+/** The key under which the texts of the form are kept for a reload. */
+const SAVED = 'experiment';
 
 /** The experiments that run if the URL has no inputs: both modes with their defaults. */
-const EXAMPLES = [
-  { mode: 'sync', dissemination: 'auto' },
-  { mode: 'async' },
-].map(options => new URLSearchParams({ nodes: 30, runs: 100, interval: '1s', latency: '1ms', loss: 0, seed: 1, ...options }));
+const EXAMPLES = ['mode=sync', 'mode=async'].map(query => new URLSearchParams(query));
 
 let running;
 
@@ -40,22 +40,36 @@ let isExample = false;
 export function prepare() {
   form.addEventListener('submit', event => {
     event.preventDefault();
-    kept = isExample ? [] : kept;
-    isExample = false;
-    begin(inputs());
+    const inputs = inputsOf(new FormData(form));
+    if (inputs) {
+      kept = isExample ? [] : kept;
+      isExample = false;
+      begin(inputs);
+    }
   });
-  cancel.addEventListener('click', end);
+  // These buttons disable themselves, so they pass the focus on.
+  cancel.addEventListener('click', () => {
+    end();
+    status.textContent = 'Cancelled.';
+    run.focus();
+  });
   keep.addEventListener('click', () => {
     isExample = false;
     kept.push(shown);
     show();
+    run.focus();
   });
   clear.addEventListener('click', () => {
     kept = [];
     show();
+    run.focus();
   });
   window.addEventListener('hashchange', follow);
+  window.addEventListener('pagehide', () => sessionStorage.setItem(SAVED, new URLSearchParams(new FormData(form))));
   follow();
+  if (performance.getEntriesByType('navigation')[0]?.type === 'reload') {
+    fill(new URLSearchParams(sessionStorage.getItem(SAVED) ?? ''));
+  }
 }
 
 /** Runs the experiments in the URL, or the examples if it has none. */
@@ -67,9 +81,10 @@ async function follow() {
   isExample = !query;
   kept = [];
   const results = [];
-  for (const experiment of query ? linked(new URLSearchParams(query)) : EXAMPLES) {
+  for (const texts of query ? linked(new URLSearchParams(query)) : EXAMPLES) {
+    const inputs = inputsOf(texts);
     kept = [...results];
-    if (!await begin(experiment)) {
+    if (!inputs || !await begin(inputs)) {
       return;
     }
     results.push(shown);
@@ -78,55 +93,44 @@ async function follow() {
 
 /** Returns the experiments in a URL, and fills in the form with the last one. */
 function linked(address) {
-  const others = address.getAll('beside').slice(1 - MAX_RESULTS).map(beside => new URLSearchParams(beside));
-  address.delete('beside');
   form.reset();
-  form.elements.dissemination.value = 'rumor';
-  for (const [name, value] of address) {
-    if (form.elements[name]) {
-      form.elements[name].value = value;
-    }
-  }
-  models.open ||= Object.keys(PLAIN).some(name => address.has(name));
-  return [...others, inputs()];
+  fill(address);
+  return [...address.getAll('beside').slice(1 - MAX_RESULTS).map(beside => new URLSearchParams(beside)), address];
 }
 
-/** Reads the form, and normalizes inputs such as "1,5 s", "200" and "10 %". */
-function inputs() {
-  const fields = new URLSearchParams(new FormData(form));
-  for (const name of ['interval', 'latency']) {
-    const [, number, unit] = /^([\d.]+)(ms|s|m)?$/.exec(plain(fields.get(name))) ?? [];
-    if (number) {
-      fields.set(name, `${Math.round(number * UNITS[unit ?? 'ms'])}ms`);
+function fill(texts) {
+  for (const [name, text] of texts) {
+    if (DEFAULTS.has(name)) {
+      form.elements[name].value = text;
     }
   }
-  for (const name of ['loss', 'failed-exchanges']) {
-    const share = plain(fields.get(name));
-    fields.set(name, share.endsWith('%') ? parseFloat(share) / 100 : share);
-  }
-  if (fields.get('mode') === 'async') {
-    fields.delete('dissemination');
-  } else {
-    fields.delete('partners');
-    if (fields.get('dissemination') !== 'rumor') {
-      fields.delete('fanout');
-    }
-  }
-  if (Number(fields.get('loss')) === 0) {
-    fields.delete('loss-of');
-  }
-  Object.keys(PLAIN).filter(name => fields.get(name) === PLAIN[name]).forEach(name => fields.delete(name));
-  return fields;
+  models.open ||= Object.keys(PLAIN).some(name => form.elements[name].value !== PLAIN[name]);
 }
 
-function plain(text) {
-  return text.replace(/\s/g, '').replace(',', '.');
+/** Returns the inputs for these texts of the fields. If one is not valid, shows why, and returns undefined. */
+function inputsOf(texts) {
+  form.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
+  try {
+    return readInputs(name => texts.get(name) ?? DEFAULTS.get(name));
+  } catch (wrong) {
+    if (!(wrong instanceof InputError)) {
+      throw wrong;
+    }
+    end();
+    const field = form.elements[wrong.field];
+    models.open ||= models.contains(field);
+    field.ariaInvalid = 'true';
+    field.focus();
+    failure.textContent = wrong.message;
+    return undefined;
+  }
 }
 
 /** Runs an experiment. Resolves to true with its result, and to false if it fails or is cancelled. */
 function begin(inputs) {
   end();
   failure.textContent = '';
+  status.textContent = '';
   cancel.disabled = false;
   progress.hidden = false;
   progress.removeAttribute('value');
@@ -137,6 +141,7 @@ function begin(inputs) {
       running = undefined;
       cancel.disabled = true;
       progress.hidden = true;
+      status.textContent = '';
       resolve(isDone);
     };
     running = finish;
@@ -144,6 +149,7 @@ function begin(inputs) {
     events.addEventListener('waiting', () => { failure.textContent = 'Another simulation is running. Yours comes next.'; });
     events.addEventListener('progress', event => {
       failure.textContent = '';
+      status.textContent = `${event.data} of ${inputs.get('runs')} runs are done.`;
       progress.value = event.data / inputs.get('runs');
     });
     events.addEventListener('result', event => {
@@ -176,7 +182,7 @@ function show() {
   const address = new URLSearchParams(shown.inputs);
   all.slice(0, -1).forEach(one => address.append('beside', one.inputs));
   shown.address = address.toString();
-  if (location.hash.startsWith('#simulator')) {
+  if (!isExample && location.hash.startsWith('#simulator')) {
     history.replaceState(null, '', `#simulator?${address}`);
   }
   const results = all.map(one => ({ label: label(one, all.filter(other => other !== one)), result: one.result }));

@@ -156,6 +156,24 @@ abstract class BrowserTest {
                 List.of(value, count));
     }
 
+    /** Asserts that the element lies within the window, and that nothing covers its middle. */
+    final void assertInWindow(String selector) {
+        Object problem = page.locator(selector).evaluate("""
+                part => {
+                  const { left, top, right, bottom } = part.getBoundingClientRect();
+                  if (left < -1 || top < -1 || right > innerWidth + 1 || bottom > innerHeight + 1 || top === bottom) {
+                    return `is from ${left}, ${top} to ${right}, ${bottom}`;
+                  }
+                  const above = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+                  return part.contains(above) ? '' : `is covered by ${above.outerHTML.slice(0, 80)}`;
+                }""");
+        assertThat(problem).as(selector).isEqualTo("");
+    }
+
+    final void takePicture(String name) {
+        page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve("page-" + name + ".png")));
+    }
+
     static String script(String name) throws IOException {
         try (InputStream file = BrowserTest.class.getResourceAsStream("/" + name)) {
             return new String(Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);

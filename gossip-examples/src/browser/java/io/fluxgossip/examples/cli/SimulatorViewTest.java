@@ -3,14 +3,19 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.simulator.Experiment;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the page's view of the simulator. */
@@ -25,6 +30,7 @@ class SimulatorViewTest extends BrowserTest {
         page.waitForSelector("#figures th:text('mode sync')");
         page.waitForSelector("#figures th:text('mode async')");
         assertThat(page.querySelectorAll("#curve polygon")).hasSize(2);
+        assertThat(page.textContent("#curve")).contains("Solid: median", "Band: 90 %", "Dashed: formula");
     }
 
     @Test
@@ -46,7 +52,7 @@ class SimulatorViewTest extends BrowserTest {
         assertThat(page.url()).contains("interval=1500ms", "latency=20ms", "loss=0.1");
     }
 
-    /** A link of an earlier version contains the fanout also in async mode, where it had no effect on the nodes. */
+    /** In async mode, the fanout applies only to the formula. */
     @Test
     void exchangesHaveAsManyPartnersAsTheFormSays() {
         page.navigate(server.url() + "/#simulator?nodes=64&runs=20&mode=async&fanout=3&interval=1s&loss=0&latency=0ms");
@@ -95,6 +101,102 @@ class SimulatorViewTest extends BrowserTest {
         assertThat(page.innerText("#figures"))
                 .contains("measured, mean\tnot reached", "runs in which all got it\t0 %")
                 .doesNotContain(" ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1280, 800", "390, 720"})
+    void messageAndProgressAreInTheWindowWithTheForm(int width, int height) {
+        page.setViewportSize(width, height);
+        page.click("nav a[href='#simulator']");
+        page.waitForSelector("#figures th:text('mode async')");
+
+        enter("loss", "10");
+        awaitText("failure", "loss must be");
+        takePicture("simulator-message-" + width);
+        assertInWindow("#failure");
+        assertInWindow("#experiment [name=loss]");
+
+        page.fill("#experiment [name=loss]", "10 %");
+        enter("nodes", "3,000");
+        page.waitForSelector("#progress[value]");
+        takePicture("simulator-progress-" + width);
+        assertInWindow("#progress");
+        assertInWindow("#cancel");
+    }
+
+    private void enter(String field, String text) {
+        page.fill("#experiment [name=" + field + "]", text);
+        page.keyboard().press("Enter");
+    }
+
+    @Test
+    void invalidInputIsRefusedWithItsFieldAndUnit() {
+        page.click("nav a[href='#simulator']");
+        page.waitForSelector("#figures th:text('mode async')");
+        page.click("#models summary");
+        String figures = page.innerText("#figures");
+
+        assertRefused("nodes", "nodes must be a whole number of 1 or more", "", "0", "2.5", "many");
+        assertRefused("runs", "runs must be a whole number of 1 or more", "", "-1");
+        assertRefused("loss", "loss must be at least 0 % and less than 100 %", "abc", "150%", "1o%", "10", "", "1 0 %");
+        assertRefused(
+                "interval", "interval must be 1 ms to 1 h in whole milliseconds", "0", "0.4 ms", "1.2.3 s", "2 h");
+        assertRefused("latency", "latency must be 0 ms to 1 h in whole milliseconds", "0.4 ms", "-1", "9ms..1ms");
+        assertRefused("seed", "seed must be a whole number", "", "1.5");
+        assertRefused("failed-exchanges", "failed exchanges must be at least 0 %", "100 %");
+        assertRefused("answers", "answers must be empty, or a whole number", "0");
+
+        enter("nodes", "20,000");
+        awaitText("failure", "nodes must be at most 10,000");
+        assertThat(page.innerText("#figures")).isEqualTo(figures);
+    }
+
+    private void assertRefused(String field, String message, String... texts) {
+        Locator input = page.locator("#experiment [name=" + field + "]");
+        String before = input.inputValue();
+        for (String text : texts) {
+            enter(field, text);
+            assertThat(page.textContent("#failure")).startsWith(message).contains(text);
+            assertThat(input.getAttribute("aria-invalid")).isEqualTo("true");
+        }
+        input.fill(before);
+    }
+
+    @Test
+    void simulatorRunsWithTheValuesThatWereTyped() throws IOException {
+        page.click("nav a[href='#simulator']");
+        page.fill("#experiment [name=runs]", "2");
+        page.fill("#experiment [name=interval]", "1,000 ms");
+        page.fill("#experiment [name=latency]", "1.1 s");
+        page.fill("#experiment [name=loss]", "0,7 %");
+        enter("nodes", "7");
+        page.waitForSelector("#figures th:text('nodes 7')");
+
+        Download result = page.waitForDownload(() -> page.click("#json"));
+        assertThat(Files.readString(result.path()))
+                .contains("\"interval\":\"1000ms\"", "\"latency\":\"1100ms\"", "\"loss\":0.007,");
+    }
+
+    @Test
+    void reloadLeavesTheFormAsItWas() {
+        page.click("nav a[href='#simulator']");
+        assertReloadKeepsTheForm("mode async");
+        assertThat(page.inputValue("#experiment [name=dissemination]")).isEqualTo("auto");
+
+        page.selectOption("#experiment [name=dissemination]", "tree");
+        page.selectOption("#experiment [name=mode]", "async");
+        page.fill("#experiment [name=loss]", "10 %");
+        enter("nodes", "7");
+        assertReloadKeepsTheForm("nodes 7");
+    }
+
+    private void assertReloadKeepsTheForm(String result) {
+        String texts = "() => [...new FormData(document.getElementById('experiment'))].join(' ')";
+        page.waitForSelector("#figures th:text('" + result + "')");
+        Object before = page.evaluate(texts);
+        page.reload();
+        page.waitForSelector("#figures th:text('" + result + "')");
+        assertThat(page.evaluate(texts)).isEqualTo(before);
     }
 
     private static boolean isSimulating() {

@@ -26,6 +26,7 @@ final class PageFiles {
             "closeup.js",
             "colours.js",
             "guide.js",
+            "inputs.js",
             "uses.js",
             "layout.js",
             "log.js",
