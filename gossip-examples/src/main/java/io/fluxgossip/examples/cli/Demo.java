@@ -2,6 +2,7 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.CounterTopic;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.MergingSpec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -58,21 +59,19 @@ final class Demo {
                 size, millis(Duration.ofNanos(System.nanoTime() - start)));
     }
 
-    /** Makes every node write the statistics of the process once a second, until the result is disposed. */
+    /** Makes every running node write the statistics of the process once a second, until the result is disposed. */
     Disposable feed() {
-        Map<String, Topic<String, String>> telemetry = fleet.open(TELEMETRY);
         return Flux.interval(Duration.ZERO, INTERVAL)
                 .onBackpressureDrop()
-                .concatMap(second -> Flux.fromIterable(telemetry.entrySet())
-                        .concatMap(node -> report(node.getKey(), node.getValue())))
+                .concatMap(second -> Flux.fromIterable(fleet.up()).concatMap(Demo::report))
                 .subscribe();
     }
 
-    private static Mono<Void> report(String node, Topic<String, String> telemetry) {
-        return telemetry
-                .putAll(Flux.defer(() ->
-                        Flux.fromIterable(ProcessStats.measure().entries(node).entrySet())))
-                .onErrorResume(NodeClosedException.class, left -> Mono.empty());
+    private static Mono<Void> report(GossipNode node) {
+        Map<String, String> statistics =
+                ProcessStats.measure().entries(node.id().name());
+        return Mono.defer(() -> node.topic(TELEMETRY).putAll(Flux.fromIterable(statistics.entrySet())))
+                .onErrorComplete(NodeClosedException.class);
     }
 
     /** Writes on the first node in both modes, and prints how long each write took to reach the other nodes. */
