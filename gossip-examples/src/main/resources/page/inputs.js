@@ -63,7 +63,7 @@ const FIELDS = {
   runs: COUNT,
   mode: oneOf('sync', 'async'),
   dissemination: { ...oneOf('auto', 'rumor', 'direct', 'tree', 'flood'), applies: read => read.get('mode') === 'sync' },
-  fanout: { ...COUNT, applies: read => read.get('mode') === 'async' || read.get('dissemination') === 'rumor' },
+  fanout: { ...COUNT, applies: read => read.get('dissemination') === 'rumor' },
   interval: { read: text => duration(text, 1), rule: '1 ms to 1 h in whole milliseconds, such as 200 ms or 1.5 s' },
   latency: { read: latency, rule: '0 ms to 1 h in whole milliseconds, such as 20 ms' },
   loss: SHARE,

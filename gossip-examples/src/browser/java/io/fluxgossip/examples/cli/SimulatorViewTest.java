@@ -52,7 +52,7 @@ class SimulatorViewTest extends BrowserTest {
         assertThat(page.url()).contains("interval=1500ms", "latency=20ms", "loss=0.1");
     }
 
-    /** In async mode, the fanout applies only to the formula. */
+    /** The fanout is that of a rumor, and has no effect in async mode. */
     @Test
     void exchangesHaveAsManyPartnersAsTheFormSays() {
         page.navigate(server.url() + "/#simulator?nodes=64&runs=20&mode=async&fanout=3&interval=1s&loss=0&latency=0ms");

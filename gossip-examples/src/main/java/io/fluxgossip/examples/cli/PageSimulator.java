@@ -44,13 +44,12 @@ final class PageSimulator implements Simulator {
                 throw new IllegalArgumentException("the page has no field '" + name + "'");
             }
         }
-        Map<String, String> options = new TreeMap<>(fields);
-        options.putIfAbsent("partners", "1"); // The command would take the fanout, which here is for the formula.
-        ExperimentOptions experiment = SimulateCommand.of(options).options();
+        ExperimentOptions experiment = SimulateCommand.of(fields).options();
         checkAtMost(MAX_NODES, "nodes", experiment.nodes());
         checkAtMost(MAX_RUNS, "runs", experiment.runs());
         long connections = (long) experiment.nodes() * experiment.peers();
         checkAtMost(MAX_CONNECTIONS, "nodes times their peers (fanout, partners, or all in a flood)", connections);
+        Map<String, String> options = new TreeMap<>(fields);
         options.put("workers", Long.toString(workers(connections)));
         return SimulateCommand.of(options).json(progress);
     }
