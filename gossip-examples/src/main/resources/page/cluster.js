@@ -2,7 +2,7 @@
 import { choose } from './actions.js';
 import { toggle as toggleCloseup } from './closeup.js';
 import { colourOf } from './colours.js';
-import { arrange, jagged } from './layout.js';
+import { arrange, arrangeInRows } from './layout.js';
 import { duration, list } from './text.js';
 import { groupsOf } from './view.js';
 
@@ -10,6 +10,9 @@ const SVG = 'http://www.w3.org/2000/svg';
 
 /** Largest number of nodes with a box each. With more, nodes with the same value share a box. */
 const MAX_BOXES = 20;
+
+/** Largest number of nodes with a box each if the sides do not fit beside each other. */
+const MAX_BOXES_IN_ROWS = 12;
 
 /** Largest number of nodes for which dashed lines are drawn across a cut. */
 const MAX_NODES_ACROSS = 12;
@@ -41,7 +44,8 @@ export class Cluster {
 
   show(view, links) {
     this.shown = [view, links];
-    const { clientWidth: width, clientHeight: height } = this.picture;
+    const width = this.picture.clientWidth;
+    const height = parseFloat(getComputedStyle(this.picture).height);
     if (width === 0) {
       return;
     }
@@ -50,13 +54,7 @@ export class Cluster {
       return all;
     }, []).filter(side => side);
     const single = sides.map(side => side.map(node => ({ id: node.name, text: node.text, members: [node] })));
-    const place = boxes => arrange(boxes.map(side => side.map(box => box.id)), width, height);
-    let boxes = single;
-    let layout = view.nodes.length <= MAX_BOXES ? place(single) : undefined;
-    if (!layout) {
-      boxes = sides.map(grouped);
-      layout = place(boxes) ?? place(boxes = boxes.map(mostFrequent));
-    }
+    const { boxes, layout } = fitting(single, width, height);
     this.arrange(boxes.flat(), layout, width, height);
     boxes.flat().forEach(box => this.fill(box, view));
     this.connect(boxes === single ? view : { ...view, nodes: [] }, links);
@@ -65,17 +63,18 @@ export class Cluster {
 
   /** Positions the boxes. Does nothing unless the boxes, the sides or the size of the picture have changed. */
   arrange(boxes, layout, width, height) {
-    const state = JSON.stringify([boxes.map(box => box.id), width, height, layout?.borders]);
+    const state = JSON.stringify([boxes.map(box => box.id), width, height, layout.borders]);
     if (state === this.arranged) {
       return;
     }
     this.arranged = state;
-    this.layout = layout ?? { scale: 1, places: new Map(), borders: [] };
+    this.layout = layout;
+    this.picture.style.paddingBottom = `${layout.height - height}px`;
     this.picture.style.setProperty('--scale', this.layout.scale);
-    this.lines.setAttribute('viewBox', `0 0 ${width} ${height}`);
+    this.lines.setAttribute('viewBox', `0 0 ${width} ${layout.height}`);
     this.lines.replaceChildren();
     this.drawnLines.clear();
-    this.layout.borders.forEach(x => line({ class: 'cut', points: jagged(x, height) }, this.lines, 'polyline'));
+    this.layout.borders.forEach(points => line({ class: 'cut', points: points.join(' ') }, this.lines, 'polyline'));
     const ids = new Set(boxes.map(box => box.id));
     for (const [id, box] of this.boxes) {
       if (!ids.has(id)) {
@@ -83,12 +82,14 @@ export class Cluster {
         this.boxes.delete(id);
       }
     }
+    const focused = document.activeElement;
     for (const { id } of boxes) {
-      const { x, y } = this.layout.places.get(id) ?? { x: 0, y: 0 };
+      const { x, y } = layout.places.get(id);
       const box = this.boxes.get(id) ?? this.box(id);
       box.item.style.transform = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px) translate(-50%, -50%)`;
       this.place.append(box.item);
     }
+    focused.focus({ preventScroll: true }); // A box loses the focus when it is appended again.
   }
 
   box(id) {
@@ -239,6 +240,30 @@ function noteOf(node) {
   return !node.isUp ? '' : node.state === 'paused' ? ' · paused'
     : node.isWriter && node.arrival !== undefined ? ' · wrote it'
       : node.arrival === undefined ? '' : ` · ${duration(node.arrival)}`;
+}
+
+/**
+ * Chooses the boxes and their layout. A box for each node is preferred to groups, and columns are preferred to rows.
+ *
+ * @param single a box for each node, by side
+ */
+function fitting(single, width, height) {
+  const count = single.flat().length;
+  const groups = single.map(side => grouped(side.flatMap(box => box.members)));
+  const choices = [
+    ...count <= MAX_BOXES ? [[single, arrange]] : [],
+    ...count <= MAX_BOXES_IN_ROWS ? [[single, arrangeInRows]] : [],
+    [groups, arrange],
+    [groups.map(mostFrequent), arrange],
+    [groups.map(mostFrequent), arrangeInRows],
+  ];
+  for (const [boxes, place] of choices) {
+    const layout = place(boxes.map(side => side.map(box => box.id)), width, height);
+    if (layout) {
+      return { boxes, layout };
+    }
+  }
+  throw new Error('rows have room for any number of boxes');
 }
 
 /** The nodes of one side in groups with the same value. */

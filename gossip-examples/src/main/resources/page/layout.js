@@ -1,4 +1,4 @@
-// Computes the positions of the nodes' boxes. Each side of a partition has its own column.
+// Computes the positions of the nodes' boxes. Each side of a partition has its own column, or else its own rows.
 
 const BOX = { width: 136, height: 58 };
 const SMALLEST = 0.75;
@@ -11,8 +11,8 @@ const JAG = { height: 28, width: 9 };
  * Finds the layout with the largest boxes that fit.
  *
  * @param sides names of the boxes of each side
- * @returns their scale, the middle of each box by its name, and where the lines between the sides are; undefined if
- *     they do not fit
+ * @returns their scale, the middle of each box by its name, and the lines between the sides; undefined if they do not
+ *     fit
  */
 export function arrange(sides, width, height) {
   for (let scale = 1; scale >= SMALLEST; scale -= STEP) {
@@ -46,7 +46,29 @@ function attempt(sides, width, height, scale) {
     left += columnWidth;
     borders.push(left);
   }
-  return { scale, places, borders: borders.slice(0, -1) };
+  return { scale, places, height, borders: borders.slice(0, -1).map(x => jagged(x, height)) };
+}
+
+/** Places the sides one below the other. The result is as that of `arrange`, and is as high as it has to be. */
+export function arrangeInRows(sides, width, height) {
+  const box = { width: BOX.width * SMALLEST + GAP, height: BOX.height * SMALLEST + GAP };
+  const perRow = Math.max(1, Math.floor(width / box.width));
+  const rows = sides.reduce((sum, side) => sum + Math.ceil(side.length / perRow), 0);
+  const cuts = 2 * JAG.width * (sides.length - 1);
+  const rowHeight = Math.max(box.height, (height - cuts) / rows);
+  const places = new Map();
+  const borders = [];
+  let top = 0;
+  for (const side of sides) {
+    for (let from = 0; from < side.length; from += perRow) {
+      const row = side.slice(from, from + perRow);
+      row.forEach((name, index) => places.set(name, { x: width * (index + 0.5) / row.length, y: top + rowHeight / 2 }));
+      top += rowHeight;
+    }
+    borders.push(jagged(top + JAG.width, width).map(([across, along]) => [along, across]));
+    top += 2 * JAG.width;
+  }
+  return { scale: SMALLEST, places, height: rows * rowHeight + cuts, borders: borders.slice(0, -1) };
 }
 
 /** Places the boxes evenly on an ellipse, starting on the left, or at the top in a narrow column. */
@@ -72,8 +94,8 @@ function areApart(places, box) {
 }
 
 /** The points of a jagged line from top to bottom. */
-export function jagged(x, height) {
+function jagged(x, height) {
   const count = Math.ceil(height / JAG.height);
   return Array.from({ length: count + 1 }, (none, index) =>
-    `${(x + (index % 2 === 0 ? -1 : 1) * JAG.width).toFixed(1)},${(index * height / count).toFixed(1)}`).join(' ');
+    [x + (index % 2 === 0 ? -1 : 1) * JAG.width, index * height / count]);
 }
