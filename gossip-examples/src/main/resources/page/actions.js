@@ -1,5 +1,5 @@
 // Handles the forms: each button sends one action to the server, and the form shows the answer.
-import { write } from './text.js';
+import { list, write } from './text.js';
 
 const topics = document.getElementById('topic');
 const said = document.getElementById('said');
@@ -59,13 +59,17 @@ for (const select of network.querySelectorAll('select')) {
 export function choose(name) {
   for (const select of document.querySelectorAll('select[name="node"]')) {
     select.value = name;
+    select.dispatchEvent(new Event('change'));
   }
 }
 
 /** Updates the forms with the current nodes and settings, and hides them if actions are not allowed. */
 export function follow(frame) {
-  for (const form of document.querySelectorAll('form[data-acts]')) {
-    form.hidden = !frame.open;
+  for (const id of ['commands', 'write']) {
+    document.getElementById(id).hidden = !frame.open;
+  }
+  if (frame.open && frame.nodes.every(node => node.state === 'gone')) {
+    document.getElementById('disturb').open = true;
   }
   const names = frame.nodes.map(node => node.name);
   for (const select of document.querySelectorAll('select[name="node"]')) {
@@ -79,10 +83,16 @@ export function follow(frame) {
     updateSelect(network.latency, frame.network.latency);
     updateSelect(network.loss, frame.network.loss);
   }
-  const topic = frame.topics.find(one => one.name === topics.value);
-  const text = !topic ? ''
-    : topic.mode === 'sync' ? `${topic.name} is in sync mode: it pushes each update at once.` : `${topic.name} is in async mode: it exchanges digests every second.`;
-  write(document.getElementById('mode-now'), text);
+  write(document.getElementById('mode-now'), modesOf(frame.nodes, topics.value));
+}
+
+function modesOf(nodes, topic) {
+  const [sync, async] = ['sync', 'async'].map(mode => nodes.filter(node => node.modes?.[topic] === mode).map(node => node.name));
+  if (sync.length > 0 && async.length > 0) {
+    return `${topic} is in sync mode on ${list(sync)}, and in async mode on ${list(async)}.`;
+  }
+  return sync.length > 0 ? `${topic} is in sync mode: it pushes each update at once.`
+    : async.length > 0 ? `${topic} is in async mode: it exchanges digests every second.` : '';
 }
 
 /** Shows a setting that another browser may have changed, unless the user is editing the field. */

@@ -8,45 +8,50 @@ const place = document.getElementById('arrivals');
 let chart;
 let drawn = '';
 
-/** The simulator's curves, by their inputs; undefined while the simulation is running. */
-const expected = new Map();
+/** The simulation for the cluster as it is: its inputs, its connection while it runs, and then its curve. */
+let expected = {};
 
 export function show(frame, topic) {
+  if (!place.checkVisibility()) {
+    return;
+  }
   const writes = frame.writes.filter(write => write.topic === topic).slice(-WRITES);
-  const model = writes.length === 0 || !hasSimulator ? undefined : expectation(frame, topic);
-  const state = writes.map(write => `${write.number}:${Object.keys(write.arrivals).length}`).join() + !model;
-  if (state === drawn || place.clientWidth === 0) {
+  const model = writes.length === 0 ? undefined : expectation(frame, topic);
+  const state = [writes.map(write => `${write.number}:${Object.keys(write.arrivals).length}`), model && expected.inputs, place.clientWidth].join();
+  if (state === drawn) {
     return;
   }
   drawn = state;
-  const nodes = frame.nodes.length;
+  document.getElementById('simulated').hidden = !model;
+  const nodes = writes.map(write => write.expected?.length || frame.nodes.length);
   const curves = writes.map(write => Object.values(write.arrivals).sort((one, other) => one - other));
   const last = Math.max(1, ...curves.flat());
   const points = (model ?? []).filter(point => point.t <= last * 1.5);
   const times = [...new Set([0, last, ...curves.flat(), ...points.map(point => point.t)])]
     .sort((one, other) => one - other);
-  const shares = curves.map(curve => times.map(time => 100 * curve.filter(arrival => arrival <= time).length / nodes));
+  const shares = curves.map((curve, index) => times.map(time => 100 * curve.filter(arrival => arrival <= time).length / nodes[index]));
   const byTime = new Map(points.map(point => [point.t, 100 * point.coverage]));
   draw(writes, [times, ...shares, times.map(time => byTime.get(time) ?? null)]);
 }
 
-/** Returns the predicted curve. Runs the simulator once for each combination of inputs. */
-function expectation(frame, topic) {
-  const mode = frame.topics.find(one => one.name === topic)?.mode ?? 'sync';
-  const latency = document.querySelector('#network select[name=latency]').value;
-  const inputs = new URLSearchParams({ nodes: frame.nodes.length, mode, latency: `${latency}ms`, interval: '1s', runs: 200 });
-  if (mode === 'sync') {
-    inputs.set('dissemination', 'auto');
+/** Returns the predicted curve once it is simulated. There is none for a recording, a cut, loss, or mixed modes. */
+function expectation({ topics, nodes, network }, topic) {
+  const mode = topics.find(one => one.name === topic)?.mode;
+  if (!hasSimulator || network?.sides.length !== 1 || network.loss > 0 || !['sync', 'async'].includes(mode)) {
+    return undefined;
   }
-  const key = inputs.toString();
-  if (!expected.has(key)) {
-    expected.set(key, undefined);
-    const running = new EventSource(`simulation?${key}`);
-    running.addEventListener('result', event => { expected.set(key, JSON.parse(event.data).curve); running.close(); });
-    running.addEventListener('failure', () => { expected.delete(key); running.close(); });
-    running.onerror = () => running.close();
+  const up = nodes.filter(node => node.state !== 'gone').length;
+  const dissemination = mode === 'sync' ? '&dissemination=auto' : '';
+  const inputs = `nodes=${up}&mode=${mode}${dissemination}&latency=${network.latency}ms&interval=1s&runs=200`;
+  if (inputs !== expected.inputs) {
+    expected.events?.close();
+    const events = new EventSource(`simulation?${inputs}`);
+    expected = { inputs, events };
+    events.addEventListener('result', event => { expected.curve = JSON.parse(event.data).curve; events.close(); });
+    events.addEventListener('failure', () => events.close());
+    events.onerror = () => events.close();
   }
-  return expected.get(key);
+  return expected.curve;
 }
 
 /** Draws the chart, with the newest write emphasized. */

@@ -8,13 +8,13 @@ const topics = document.getElementById('topic');
 let shown;
 
 /** Shows this node, or none if it is shown already. */
-export function toggle(name) {
+export async function toggle(name) {
   shown = shown === name ? undefined : name;
   panel.hidden = shown === undefined;
-  if (shown !== undefined) {
-    panel.parentElement.scrollIntoView({ block: 'nearest' });
+  await refresh();
+  if (shown === name) {
+    panel.scrollIntoView({ block: 'nearest' });
   }
-  refresh();
 }
 
 async function refresh() {
@@ -30,6 +30,7 @@ async function refresh() {
       document.getElementById('missing').textContent = closeup.missing ?? '';
       fill('members', closeup.members);
       fill('entries', closeup.entries);
+      document.getElementById('omitted').textContent = closeup.omitted > 0 ? `${closeup.omitted.toLocaleString('en')} more are not listed.` : '';
       fill('counters', closeup.counters);
     }
   } catch {

@@ -99,9 +99,10 @@ export class Cluster {
     button.className = 'node';
     const who = document.createElement('span');
     const value = document.createElement('strong');
-    button.append(who, value);
+    const mode = document.createElement('small');
+    button.append(who, value, mode);
     item.append(button);
-    const box = { item, button, who, value };
+    const box = { item, button, who, value, mode };
     button.addEventListener('click', () => {
       if (box.node) {
         choose(box.node);
@@ -119,7 +120,8 @@ export class Cluster {
     const colour = node.value === undefined || text !== node.text ? '' : colourOf(node.value);
     const note = isGroup ? `${members.length} nodes` : `${node.name}${noteOf(node)}`;
     const others = view.sides.filter((side, place) => place !== node.side).flat();
-    const label = `${note}: ${text}` + (others.length > 0 ? `, cut off from ${list(others)}` : '');
+    const mode = [...new Set(members.map(member => member.mode).filter(one => one))].sort().join(' and ');
+    const label = `${note}: ${text}${mode && `, in ${mode} mode`}` + (others.length > 0 ? `, cut off from ${list(others)}` : '');
     const state = [note, label, colour].join('\n');
     if (box.state === state) {
       return;
@@ -133,6 +135,7 @@ export class Cluster {
     box.button.style.setProperty('--value', colour);
     box.who.textContent = note;
     box.value.textContent = text;
+    box.mode.textContent = mode;
   }
 
   /** Draws the connections: bold if they carry pushes, dotted if they carry only announcements. */

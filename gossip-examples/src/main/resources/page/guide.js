@@ -1,29 +1,47 @@
 // The guided tour: three uses and a partition. Each step acts on the cluster, and then reports the result.
 import { act, say } from './actions.js';
-import { duration, list } from './text.js';
+import { NO_NODE, duration, list, short, textOf } from './text.js';
 import { mark } from './timeline.js';
 import { costOf, show as showResult } from './uses.js';
 
-/** Milliseconds after which a step without a result reports "not yet", so that the next one can begin. */
+/** Milliseconds after which a step without a result fails. It can then be repeated. */
 const LIMIT = 15_000;
 
 /** Seconds for which users move, and for which each mode is measured. */
 const MEASURED = 3;
 
-const panel = document.getElementById('guide');
 const button = document.getElementById('next');
 const steps = document.getElementById('steps');
 const failure = document.getElementById('guide-failure');
 const topics = document.getElementById('topic');
 
+/** The key under which the results survive a reload. The path has the token, which is new for each demo. */
+const SAVED = `guide ${location.pathname}`;
+
 const put = (node, value) => act({ do: 'put', node, topic: 'flags', key: 'colour', value });
 const up = view => view.nodes.filter(node => node.isUp);
 const haveAll = (nodes, value) => nodes.every(node => node.text === value);
-const resume = view => Promise.all(view.nodes.filter(node => node.state === 'paused')
-  .map(node => act({ do: 'resume', node: node.name })));
+const isSettled = ({ uses: { converged } }) => converged.isEmitted && converged.lacking.length === 0;
+const agreed = ({ uses: { converged } }) => short(textOf(converged.held));
+
+/** Ends what earlier steps or the user have left: constant writes, cuts and pauses. */
+async function begin() {
+  await act({ do: 'stop-writes' });
+  await act({ do: 'restore' });
+  await until(({ uses, nodes, sides }) =>
+    !uses.costs.sync && !uses.costs.async && sides.length === 0 && nodes.every(node => node.state !== 'paused'));
+}
+
+/** Writes blue on the first node, and waits until all have that write. */
+async function writeBlue() {
+  const before = Math.max(0, ...newest.fates.keys());
+  await put(up(newest)[0].name, 'blue');
+  await until(view => view.write?.number > before && haveAll(up(view), 'blue'));
+}
 
 const CONVERGED = 'flags.converged(Ack.holders()).subscribe(\n  state -> show(state.get("colour")));';
 
+/** A step without a topic applies to the key that was last written, since it only ends a disturbance. */
 const STEPS = [
   {
     title: 'Write on one node',
@@ -31,12 +49,8 @@ const STEPS = [
     button: 'Write blue',
     topic: 'flags',
     code: 'flags.put("colour", "blue").subscribe();\nflags.view().value("colour")\n  .subscribe(this::show);',
-    async act(view) {
-      await act({ do: 'heal' });
-      await resume(view);
-      await put(up(view)[0].name, 'blue');
-    },
-    isDone: view => haveAll(up(view), 'blue') && view.fate.isEverywhere,
+    act: () => begin().then(writeBlue),
+    isDone: view => view.fate.isEverywhere,
     tell: view => `on all ${up(view).length} nodes after ${view.fate.large}`,
   },
   {
@@ -46,8 +60,12 @@ const STEPS = [
     topic: 'rooms',
     result: 'ranking',
     code: 'rooms.view()\n  .countBy((user, room) -> room)\n  .top(4, comparingByValue(reverseOrder()))',
-    act: () => act({ do: 'compose' }).then(() => new Promise(resolve => setTimeout(resolve, 1000 * MEASURED))),
-    isDone: ({ uses }) => uses.rooms.ranking.reduce((sum, room) => sum + room.users, 0) === uses.rooms.users,
+    async act() {
+      await begin();
+      await act({ do: 'compose' });
+      await new Promise(resolve => setTimeout(resolve, 1000 * MEASURED));
+    },
+    isDone: ({ uses }) => uses.rooms.hasAllUsers,
     tell: ({ uses }) => `the view on ${uses.rooms.node} follows the writes of all nodes`,
   },
   {
@@ -57,11 +75,13 @@ const STEPS = [
     topic: 'prices',
     result: 'costs',
     code: 'prices.switchTo(\n  Mode.async(ofSeconds(1)), Scope.CLUSTER)\n  .subscribe();',
-    async act() {
-      await act({ do: 'sync', topic: 'prices' });
+    async act(view) {
+      const node = up(view)[0].name;
+      await begin();
+      await act({ do: 'sync', node, topic: 'prices' });
       await act({ do: 'prices' });
-      await until(({ uses }) => !uses.costs.async && uses.costs.sync?.seconds >= MEASURED, 'prices');
-      await act({ do: 'async', topic: 'prices' });
+      await until(({ uses }) => uses.costs.sync?.seconds >= MEASURED && uses.costs.sync.writes > 0);
+      await act({ do: 'async', node, topic: 'prices' });
     },
     isDone: ({ uses }) => uses.costs.async?.seconds >= MEASURED && uses.costs.async.writes > 0,
     tell: ({ uses }) => ['sync', 'async'].map(mode => `${mode}: ${costOf(uses.costs[mode]).slice(0, 2).join(', ')}`).join('; '),
@@ -73,22 +93,23 @@ const STEPS = [
     topic: 'flags',
     code: CONVERGED,
     async act(view) {
-      await act({ do: 'stop-writes' });
+      await begin();
+      await writeBlue();
+      await until(isSettled);
       await act({ do: 'pause', node: up(view).at(-1).name });
       await put(up(view)[0].name, 'pink');
     },
-    isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.lacking.join() === up(view).at(-1).name,
-    tell: ({ uses }) => `converged() stays ${uses.converged}, and waits for ${list(uses.lacking)}`,
+    isDone: view => haveAll(up(view).slice(0, -1), 'pink') && view.uses.converged.awaited.includes(up(view).at(-1).name),
+    tell: ({ uses: { converged } }) => `converged() stays ${short(textOf(converged.value))}, and waits for ${list(converged.awaited)}`,
   },
   {
     title: 'Resume the node',
     hint: 'converged() catches up',
     button: 'Resume the node',
-    topic: 'flags',
     code: CONVERGED,
-    act: resume,
-    isDone: view => haveAll(up(view), 'pink') && view.uses.converged === 'pink',
-    tell: () => 'all hold pink, and converged() has emitted it',
+    act: begin,
+    isDone: isSettled,
+    tell: view => `all hold ${agreed(view)}, and converged() has emitted it`,
   },
   {
     title: 'Cut the network',
@@ -97,11 +118,12 @@ const STEPS = [
     topic: 'flags',
     code: 'left.put("colour", "green").subscribe();\nright.put("colour", "orange").subscribe();',
     async act(view) {
+      await begin();
       await act({ do: 'cut' });
       await put(up(view)[0].name, 'green');
       await put(up(view).at(-1).name, 'orange');
     },
-    isDone: view => view.sides.length > 1 && up(view).every(node => ['green', 'orange'].includes(node.text)),
+    isDone: view => view.sides.length > 1 && up(view).every(node => node.text === (node.side === 0 ? 'green' : 'orange')),
     tell: view => view.groups.filter(group => group.members[0].isUp)
       .map(group => `${group.text} on ${group.members.length}`).join(', '),
   },
@@ -109,19 +131,18 @@ const STEPS = [
     title: 'Heal it',
     hint: 'they agree again by themselves',
     button: 'Heal the network',
-    topic: 'flags',
     code: CONVERGED,
-    act: () => act({ do: 'heal' }),
-    isDone: view => view.sides.length === 0 && haveAll(up(view), up(view)[0]?.text),
-    tell: (view, took) => `all agree after ${duration(took)}: the later write, ${up(view)[0].text}, wins`,
+    act: begin,
+    isDone: isSettled,
+    tell: (view, took) => `all agree after ${duration(took)}: the later write, ${agreed(view)}, wins`,
   },
 ];
 
 /** The result text of each finished step. */
-let results = [];
+let results = JSON.parse(sessionStorage.getItem(SAVED) ?? '[]');
 
 /** The step whose code and result are shown: the one that began last. */
-let current = STEPS[0];
+let current = STEPS[Math.max(0, results.length - 1)];
 let newest;
 let waiting;
 
@@ -146,52 +167,86 @@ function show() {
   button.textContent = STEPS[results.length]?.button ?? 'Begin again';
 }
 
-/** Updates the guide for a new frame. The guide is hidden on a read-only page. */
+/** Updates the guide for a new frame. */
 export function follow(view) {
-  panel.hidden = !view.uses;
   newest = view;
   showResult(current, results[STEPS.indexOf(current)], view);
   waiting?.();
 }
 
-function until(isDone, topic) {
-  return new Promise(resolve => {
-    const end = isInTime => {
+/** Waits for a frame that meets the condition. Fails if none does in time, or if too few nodes are up. */
+function until(isMet) {
+  return new Promise((resolve, reject) => {
+    const end = reason => {
       clearTimeout(timer);
       waiting = undefined;
-      resolve(isInTime);
+      if (reason) {
+        reject(new Error(reason));
+      } else {
+        resolve();
+      }
     };
-    const timer = setTimeout(() => end(false), LIMIT);
-    waiting = () => newest.uses && newest.topic.name === topic && isDone(newest) && end(true);
+    const timer = setTimeout(() => end(`The step has no result after ${LIMIT / 1000} s. Click to try again. ${newest.summary}`), LIMIT);
+    waiting = () => {
+      const obstacle = obstacleOf(newest);
+      if (obstacle || isMet(newest)) {
+        end(obstacle);
+      }
+    };
     waiting();
   });
 }
 
+/** Says why no step can run in this view; undefined if one can. */
+function obstacleOf(view) {
+  if (!view.uses) {
+    return 'The guide does not work while a recording is shown.';
+  }
+  return [NO_NODE, 'The guide needs two nodes that are up. Start another one under “Disturb”.'][up(view).length];
+}
+
+/** Runs a step, and returns the text of its result. */
+async function run(step) {
+  const obstacle = obstacleOf(newest);
+  if (obstacle) {
+    throw new Error(obstacle);
+  }
+  current = step;
+  const topic = step.topic ?? newest.uses.converged.topic;
+  if (topics.value !== topic) {
+    topics.value = topic;
+    topics.dispatchEvent(new Event('change'));
+  }
+  mark(`step ${STEPS.indexOf(step) + 1}`);
+  const start = performance.now();
+  await step.act(newest);
+  await until(step.isDone);
+  return step.tell(newest, performance.now() - start);
+}
+
+// While a step runs, the button and the choice of the topic are locked. A button that is `disabled` would lose the focus.
 button.addEventListener('click', async () => {
+  if (button.ariaDisabled) {
+    return;
+  }
   if (results.length === STEPS.length) {
     results = [];
     show();
   }
-  const step = current = STEPS[results.length];
-  button.disabled = true;
+  const step = STEPS[results.length];
+  button.ariaDisabled = 'true';
+  topics.disabled = true;
   failure.textContent = '';
-  if (topics.value !== step.topic) {
-    topics.value = step.topic;
-    topics.dispatchEvent(new Event('change'));
-  }
-  mark(`step ${results.length + 1}`);
   try {
-    const start = performance.now();
-    await step.act(newest);
-    const isInTime = await until(step.isDone, step.topic);
-    const result = isInTime ? step.tell(newest, performance.now() - start) : `not yet: ${newest.fate.text}`;
-    results.push(result);
-    say(`${step.title}: ${result}. ${newest.summary}`);
+    results.push(await run(step));
+    sessionStorage.setItem(SAVED, JSON.stringify(results));
+    say(`${step.title}: ${results.at(-1)}. ${newest.summary}`);
   } catch (refused) {
     failure.textContent = refused.message;
     say(refused.message);
   }
-  button.disabled = false;
+  button.ariaDisabled = null;
+  topics.disabled = false;
   show();
   follow(newest);
 });

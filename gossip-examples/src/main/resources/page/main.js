@@ -42,12 +42,12 @@ function show(frame) {
     showRecording(played, topics.value);
   } else {
     followTimeline(view);
-    followRace(frame);
   }
   followGuide(view);
   showArrivals(frame, topics.value);
   showTopics(frame, view);
   followActions(frame);
+  followRace(frame);
 }
 
 function showSummary(frame, view, slower) {

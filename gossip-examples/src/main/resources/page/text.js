@@ -7,6 +7,34 @@ export function list(names) {
       : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
+/** Number of characters of a key or value in a sentence. */
+const SHORT = 40;
+
+const segmenter = new Intl.Segmenter('en');
+
+/** Cuts a long key or value after a whole character, for use in a sentence. */
+export function short(text) {
+  const cut = text.length <= SHORT ? undefined : characterAt(text, SHORT);
+  return cut ? `${text.slice(0, cut.index)}…` : text;
+}
+
+function characterAt(text, place) {
+  let passed = 0;
+  for (const character of segmenter.segment(text)) {
+    if (passed++ === place) {
+      return character;
+    }
+  }
+  return undefined;
+}
+
+/** The text for a value, which is null or undefined if the key is absent. */
+export function textOf(value) {
+  return value === '' ? '(empty)' : value ?? 'no value';
+}
+
+export const NO_NODE = 'No node is up. Choose a node under “Disturb”, and click “Start again”.';
+
 export function duration(millis) {
   return millis < 9.95 ? `${millis.toFixed(1)} ms`
     : millis < 1000 ? `${millis.toFixed(0)} ms`

@@ -35,8 +35,8 @@ export function mark(text) {
 
 function sample(view, at) {
   const values = new Map(view.nodes.map(node => [node.name, node.isUp ? node.value ?? '' : undefined]));
-  if (view.uses && view.topic.name === 'flags' && view.topic.key === 'colour') {
-    values.set('converged()', view.uses.converged ?? '');
+  if (view.uses?.converged.topic === view.topic.name) {
+    values.set('converged()', view.uses.converged.value ?? '');
   }
   return { at, values, isCut: view.sides.length > 0, write: view.write?.number };
 }

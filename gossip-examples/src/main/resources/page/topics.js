@@ -17,7 +17,7 @@ export function show(frame, view) {
     const most = Math.max(0, ...statesOf(nodes, topic.name).values());
     return row([
       topic.name,
-      topic.mode,
+      topic.mode ?? '',
       Math.max(0, ...nodes.map(node => node.keys[topic.name] ?? 0)).toLocaleString('en'),
       `${most} of ${nodes.length}`,
       millis(topic.p50),
@@ -27,8 +27,8 @@ export function show(frame, view) {
     ]);
   }));
   rows.replaceChildren(...frame.nodes.map((node, place) => {
-    const { letter, arrival } = view.nodes[place];
-    const line = row([node.name, node.state, letter, node.keys[view.topic.name] ?? '', arrival === undefined ? '' : `${arrival.toFixed(1)} ms`]);
+    const { letter, arrival, mode } = view.nodes[place];
+    const line = row([node.name, node.state, letter, node.keys[view.topic.name] ?? '', arrival === undefined ? '' : `${arrival.toFixed(1)} ms`, mode ?? '']);
     line.dataset.node = node.name;
     return line;
   }));
@@ -61,7 +61,8 @@ function showTraffic(now) {
     return;
   }
   const time = performance.now();
-  if (!last) {
+  // The totals fall when a node stops, since its meters are removed.
+  if (!last || now.bytes < last.bytes || now.messages < last.messages) {
     last = { ...now, time };
   } else if (time - last.time >= SPAN) {
     const seconds = (time - last.time) / 1000;

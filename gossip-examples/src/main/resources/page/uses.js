@@ -1,10 +1,10 @@
 // The code of the guide's current step, and what its subscriptions on the nodes have emitted.
 import { colourOf } from './colours.js';
-import { duration, list, write } from './text.js';
+import { NO_NODE, duration, list, short, textOf, write } from './text.js';
 
 const byId = id => document.getElementById(id);
 
-export function show(step, outcome, { uses, nodes }) {
+export function show(step, outcome, { uses }) {
   byId('result').hidden = !uses;
   if (!uses) {
     return;
@@ -19,7 +19,7 @@ export function show(step, outcome, { uses, nodes }) {
   for (const [column, mode] of ['sync', 'async'].entries()) {
     costOf(uses.costs[mode]).forEach((text, row) => write(byId('costs').tBodies[0].rows[row].cells[column + 1], text));
   }
-  showConvergence(uses, nodes.find(node => node.isUp));
+  showConvergence(uses.converged);
 }
 
 /** The mean delay, the bytes and the messages of one mode, as texts. */
@@ -40,17 +40,37 @@ function showRanking({ rooms, lastMove }) {
     item.append(Object.assign(document.createElement('span'), { textContent: name }), bar, String(users));
     return item;
   }));
-  write(byId('move'), `${lastMove}. The ranking is that of ${rooms.node}.`);
+  write(byId('move'), rooms.node === '' ? '' : `${lastMove}. The ranking is that of ${rooms.node}.`);
 }
 
-function showConvergence({ held, converged, lacking }, first) {
-  for (const [id, value] of [['held', held], ['converged', converged]]) {
-    write(byId(id), value ?? 'no value');
-    byId(id).style.setProperty('--value', value ? colourOf(value) : 'var(--line)');
+function showConvergence(converged) {
+  const { topic, key, holder, held, reader, hasState, value } = converged;
+  write(byId('held-by'), `${short(key ?? 'no key')} in ${topic}, as ${holder ?? 'no node'} holds it`);
+  showValue('held', textOf(held), held);
+  write(byId('converged-on'), reader ? `converged() on ${reader} has emitted` : 'converged() has emitted');
+  showValue('converged', hasState ? textOf(value) : 'nothing yet', value);
+  write(byId('waiting'), holder === undefined ? NO_NODE : sentencesOf(converged).join(' '));
+}
+
+function showValue(id, text, value) {
+  write(byId(id), short(text));
+  byId(id).style.setProperty('--value', value === null ? 'var(--line)' : colourOf(value));
+}
+
+/** Says which nodes lack the value, for which converged() waits, and which it has given up. */
+function sentencesOf({ holder, held, reader, members, lacking, awaited, failed, isEmitted }) {
+  const sentences = [];
+  // The reader does not wait for a write of a node that is not its member.
+  if (!isEmitted && (holder === reader || members.includes(holder))) {
+    sentences.push(`converged() waits for ${awaited.length > 0 ? list(awaited) : 'confirmations'}.`);
   }
-  write(byId('held-by'), `${first?.name ?? 'no node'} holds`);
-  const isWaiting = held !== converged;
-  write(byId('waiting'), isWaiting ? `converged() waits${lacking.length > 0 ? ` for ${list(lacking)}` : ''}.`
-    : lacking.length > 0 ? `converged() does not wait for members that have failed: ${list(lacking)}.`
-      : 'Every member that is up holds this.');
+  if (lacking.length === 0) {
+    sentences.push(held === null ? 'No node that is up has this key.' : 'Every node that is up holds this value.');
+  } else {
+    sentences.push(`${list(lacking)} ${lacking.length === 1 ? 'lacks' : 'lack'} this ${held === null ? 'removal' : 'value'}.`);
+  }
+  if (failed.length > 0) {
+    sentences.push(`converged() does not wait for members that ${reader} regards as failed: ${list(failed)}.`);
+  }
+  return sentences;
 }

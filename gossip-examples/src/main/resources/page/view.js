@@ -1,5 +1,5 @@
 // Derives the view of one topic from a frame: each node's value, the partition, and the progress of the last write.
-import { duration, list } from './text.js';
+import { NO_NODE, duration, list, short, textOf } from './text.js';
 
 export function viewOf(frame, name) {
   const topic = frame.topics.find(one => one.name === name) ?? { name };
@@ -13,6 +13,7 @@ export function viewOf(frame, name) {
       name: node.name,
       isUp: print !== undefined || node.holds?.[name] !== undefined,
       state: paused.includes(node.name) ? 'paused' : node.state,
+      mode: node.modes?.[name],
       letter: states.get(print) ?? '',
       side: Math.max(0, sides.findIndex(side => side.includes(node.name))),
       arrival: write?.arrivals[node.name],
@@ -20,9 +21,9 @@ export function viewOf(frame, name) {
       ...held(node, name, states.get(print), frame.nodes[0]),
     };
   });
-  const view = { topic, nodes, write, uses: frame.uses && usesOf(frame), oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
+  const view = { topic, nodes, write, uses: frame.uses && { ...frame.uses, converged: convergedOf(frame) }, oneWay, sides: sides.length > 1 ? sides : [], groups: groupsOf(nodes) };
   const fates = new Map(writes.map(one => [one.number, fateOf(one, view)]));
-  return { ...view, fates, fate: fates.get(write?.number) ?? (writes.length > 0 ? UNTIMED : NO_WRITE), summary: summaryOf(view) };
+  return { ...view, fates, fate: fates.get(write?.number) ?? (writes.length > 0 ? UNTIMED : NO_WRITE), summary: summaryOf(view, frame.open) };
 }
 
 /** Whether the picture has the value of a write. Writes and values are read one after the other, so they can differ. */
@@ -30,13 +31,28 @@ function isShown(write, nodes) {
   return write.value === undefined || nodes.some(node => !node.values || (node.values[write.topic] ?? null) === write.value);
 }
 
-/** Adds to the results of the guide what the picture shows: the colour on the first node, and who has another one. */
-function usesOf({ uses, nodes, topics }) {
-  const up = nodes.filter(node => node.prints.flags !== undefined);
-  const isColour = topics.find(topic => topic.name === 'flags')?.key === 'colour';
-  const held = isColour ? up[0]?.values?.flags ?? null : uses.converged ?? null;
-  const lacking = up.filter(node => isColour && (node.values?.flags ?? null) !== held).map(node => node.name);
-  return { ...uses, converged: uses.converged ?? null, held, lacking };
+/**
+ * Compares the converged state of the key that was last written with the nodes of the same frame.
+ *
+ * @returns what converged() has emitted, and: `held`, the value on the node `holder`, which is the writer while that is
+ *     up; `lacking`, the nodes that are up and have another value; `awaited`, the members of the reader that cannot
+ *     confirm that value
+ */
+function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
+  const { topic, reader, members } = converged;
+  const { sides = [], paused = [] } = network ?? {};
+  const key = topics.find(one => one.name === topic).key;
+  const up = nodes.filter(node => node.prints[topic] !== undefined);
+  const writer = writes.findLast(write => write.topic === topic && write.key === key)?.writer;
+  const holder = up.find(node => node.name === writer) ?? up[0];
+  const held = holder?.values[topic] ?? null;
+  const lacking = up.filter(node => (node.values[topic] ?? null) !== held).map(node => node.name);
+  const reachable = sides.find(side => side.includes(reader)) ?? [];
+  const isSilent = name => paused.includes(reader) || paused.includes(name) || !reachable.includes(name);
+  const awaited = nodes.map(node => node.name)
+    .filter(name => name === reader ? lacking.includes(name) : members.includes(name) && (lacking.includes(name) || isSilent(name)));
+  const isEmitted = converged.hasState && converged.value === held;
+  return { ...converged, key, holder: holder?.name, held, lacking, awaited, isEmitted };
 }
 
 /** The number of nodes that hold each state of a topic. */
@@ -73,7 +89,7 @@ function held(node, topic, letter, first) {
     return { text: `state ${letter}`, value: node.prints[topic] };
   }
   const value = node.values[topic];
-  return value === undefined ? { text: 'no value' } : { text: value === '' ? '(empty)' : value, value };
+  return { text: textOf(value), value };
 }
 
 /** Nodes with the same text, the most frequent first. */
@@ -95,7 +111,7 @@ function fateOf(write, { nodes, sides, write: last }) {
   const took = duration(Math.max(0, ...arrivals));
   const expected = write.expected ?? Object.keys(write.arrivals);
   const missing = nodes.filter(node => expected.includes(node.name) && write.arrivals[node.name] === undefined);
-  const what = `${write.key}${write.value === undefined ? '' : write.value === null ? ' removed' : ` = ${write.value}`}`;
+  const what = `${short(write.key)}${write.value === undefined ? '' : write.value === null ? ' removed' : ` = ${short(write.value)}`}`;
   if (missing.length === 0) {
     return {
       large: took,
@@ -108,7 +124,8 @@ function fateOf(write, { nodes, sides, write: last }) {
   const isCutOff = write === last && sides.length > 0 && missing.every(node => node.side !== side);
   const reason = write !== last ? 'a later write has replaced it'
     : isCutOff ? `${missing.length} ${missing.length === 1 ? 'is' : 'are'} cut off`
-      : 'the others do not have it yet';
+      : missing.every(node => node.state === 'gone') ? 'the others have stopped'
+        : 'the others do not have it yet';
   const share = `${arrivals.length} of ${expected.length}`;
   return {
     large: share,
@@ -120,20 +137,26 @@ function fateOf(write, { nodes, sides, write: last }) {
 }
 
 /** Everything that the picture shows, as text. */
-function summaryOf({ topic, nodes, sides, oneWay, groups }) {
-  if (nodes.length === 0) {
-    return 'No node is there.';
+function summaryOf({ topic, nodes, sides, oneWay }, canStart) {
+  const stopped = nodes.filter(node => node.state === 'gone').map(node => node.name);
+  const running = nodes.filter(node => node.state !== 'gone');
+  if (running.length === 0) {
+    return canStart ? NO_NODE : 'No node is up.';
   }
-  const key = topic.key ?? topic.name;
-  const parts = groups.map(({ text, members }) => `${text} on ${list(members.map(node => node.name))}`);
-  const values = groups.length === 1 ? `All ${nodes.length} nodes have the same ${key}: ${groups[0].text}.`
-    : `${key} has ${groups.length} states: ${parts.join('; ')}.`;
+  const groups = groupsOf(running);
+  const key = short(topic.key ?? topic.name);
+  const parts = groups.map(({ text, members }) => `${short(text)} on ${list(members.map(node => node.name))}`);
+  const states = running.length === 1 ? `${key} is ${parts[0]}.`
+    : groups.length === 1 ? `All ${running.length} nodes have the same ${key}: ${short(groups[0].text)}.`
+      : `${key} has ${groups.length} states: ${parts.join('; ')}.`;
+  const values = stopped.length === 0 ? states : `${states} Stopped: ${list(stopped)}.`;
   if (sides.length === 0) {
     return values;
   }
   const names = sides.map(side => list(side));
   const cut = oneWay ? `The network is cut one way: what ${names[0]} send does not reach ${names.slice(1).join(' or ')}.`
-    : `The network is cut: ${names.join(' cannot reach ')}.`;
+    : sides.length > 2 ? `The network is cut into ${sides.length} sides: ${names.join(' | ')}.`
+      : `The network is cut: ${names.join(' cannot reach ')}.`;
   const reason = groups.length > 1 ? ' Each side keeps its own value until the network is whole again.' : '';
   return `${cut} ${values}${reason}`;
 }

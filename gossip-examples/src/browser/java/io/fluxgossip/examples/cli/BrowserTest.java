@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.ConsoleMessage;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.examples.page.PageServer;
 import io.fluxgossip.model.Address;
@@ -100,6 +101,7 @@ abstract class BrowserTest {
     final Page visit(Browser.NewContextOptions options) {
         Page visited = visitFolded(options);
         visited.click("#more > summary");
+        visited.click("#disturb > summary");
         return visited;
     }
 
@@ -145,8 +147,45 @@ abstract class BrowserTest {
 
     /** Clicks the next step of the guide, and waits until it is done. */
     final void advanceGuide(int step) {
-        page.click("#next:enabled");
-        page.waitForFunction("step => document.querySelectorAll('#steps .done').length === step", step);
+        page.click("#next");
+        awaitStep(step);
+    }
+
+    /** Waits until this step of the guide has ended, and asserts that it has a result. */
+    final void awaitStep(int step) {
+        page.waitForFunction(
+                "step => document.querySelectorAll('#steps .done').length === step"
+                        + " || document.getElementById('guide-failure').textContent !== ''",
+                step);
+        assertThat(page.textContent("#guide-failure")).as("step %d", step).isEmpty();
+    }
+
+    final GossipNode node(String name) {
+        return fleet.up().stream()
+                .filter(node -> node.id().name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Chooses a node in a form, clicks a button, and waits for the answer. */
+    final void perform(String form, String node, String button) {
+        page.selectOption("#" + form + " select[name=node]", node);
+        page.waitForResponse("**/actions", () -> click(form, button));
+    }
+
+    final void write(String node, String topic, String key, String value) {
+        page.selectOption("#topic", topic);
+        page.fill("#write input[name=key]", key);
+        page.fill("#write input[name=value]", value);
+        perform("write", node, "put");
+    }
+
+    /** Waits until a form shows this refusal, which the browser has also logged with its status. */
+    final void awaitRefusal(String form, String message) {
+        page.locator("#" + form + " .answer.failed", new Page.LocatorOptions().setHasText(message))
+                .waitFor();
+        assertThat(browserErrors).singleElement().asString().contains("400");
+        browserErrors.clear();
     }
 
     final void awaitInNodes(String value, int count) {

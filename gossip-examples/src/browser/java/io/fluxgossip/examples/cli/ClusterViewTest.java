@@ -161,9 +161,10 @@ class ClusterViewTest extends BrowserTest {
                     nodes: [node('a'), node('b')],
                     topics: [{ name: 'rooms', key: 'user-1' }, { name: 'flags', key: 'colour' }],
                     writes: [write(1, 'library'), write(2, 'garden')],
-                    uses: { converged: 'red' },
+                    uses: { converged: { topic: 'flags', reader: 'a', members: ['b'], value: 'red' } },
                   }, 'rooms');
-                  return [view.fate.text.split(',')[0], view.uses.held, view.uses.lacking.length];
+                  const { held, lacking } = view.uses.converged;
+                  return [view.fate.text.split(',')[0], held, lacking.length];
                 }""");
 
         assertThat((List<?>) captions).isEqualTo(List.of("user-1 = library", "red", 0));
@@ -267,6 +268,28 @@ class ClusterViewTest extends BrowserTest {
                 + ".filter(lane => lane.textContent.includes('all 5 after')).length === 2");
         assertThat(page.innerText("#lanes")).contains("sync", "async");
         assertThat(page.querySelectorAll("#lanes i")).hasSize(10);
+    }
+
+    @Test
+    void raceNamesTheModesAfterASwitch() {
+        awaitText("race-modes", "flags is in sync mode, and telemetry in async mode");
+        click("race", "race");
+        awaitText("lanes", "flags, sync");
+
+        perform("mode", "node-1", "async");
+
+        awaitText("race-modes", "both are in async mode");
+        assertThat(node("node-1").topic(Demo.FLAGS).mode().pushes()).isFalse();
+        assertThat(page.textContent("#lanes")).as("the earlier write").contains("flags, sync");
+        click("race", "race");
+        awaitText("lanes", "flags, async");
+    }
+
+    @Test
+    void plotOfTheLastWritesHasALegend() {
+        write("node-1", "red");
+        page.waitForSelector("#simulated");
+        assertThat(page.innerText("#curves")).contains("newest write", "earlier writes", "simulated");
     }
 
     /** Tests the page of a node that is alone in its process, as with {@code node --http}. */
@@ -375,7 +398,7 @@ class ClusterViewTest extends BrowserTest {
         try (AnimatedGif picture = new AnimatedGif(file)) {
             picture.add(page.screenshot(), 1_500);
             for (int step = 1; step <= STEPS; step++) {
-                page.click("#next:enabled");
+                page.click("#next");
                 page.waitForTimeout(300);
                 picture.add(page.screenshot(), 400);
                 page.waitForFunction("step => document.querySelectorAll('#steps .done').length === step", step);
@@ -420,6 +443,7 @@ class ClusterViewTest extends BrowserTest {
             }
         }
         page.click("#more > summary");
+        page.click("#disturb > summary");
         page.evaluate("() => window.scrollTo(0, 0)");
         assertThat((List<?>) page.evaluate(PROBLEMS)).as("unfolded").isEmpty();
     }

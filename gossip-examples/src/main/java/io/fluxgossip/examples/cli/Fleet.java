@@ -63,6 +63,24 @@ final class Fleet implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns the nodes that were not closed, for an action that needs one.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    List<GossipNode> requireUp() {
+        List<GossipNode> up = up();
+        if (up.isEmpty()) {
+            throw new IllegalArgumentException("No node is up. Choose a node, and click “Start again”.");
+        }
+        return up;
+    }
+
+    /** Returns whether a node with this name was ever started. */
+    boolean hasStarted(String name) {
+        return nodes.containsKey(name);
+    }
+
     /** The names of the nodes that were not closed. */
     List<String> namesUp() {
         return up().stream().map(node -> node.id().name()).toList();

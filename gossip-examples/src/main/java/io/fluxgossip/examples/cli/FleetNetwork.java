@@ -51,6 +51,28 @@ record FleetNetwork(Fleet fleet) implements ObservedNetwork {
         return sides;
     }
 
+    /**
+     * Puts a node that is about to start on one side of the partition, since it would otherwise connect the sides. That
+     * is the last side from which it was not cut off before it stopped. If there is none, it stays alone.
+     */
+    void placeOnOneSide(String name) {
+        FaultyNetwork network = fleet.network();
+        List<String> own = sides().stream()
+                .filter(side -> side.stream().allMatch(member -> isUncut(name, member)))
+                .reduce((earlier, later) -> later)
+                .orElse(List.of());
+        List<String> others = new ArrayList<>(fleet.namesUp());
+        others.removeAll(own);
+        for (String other : others) {
+            if (own.isEmpty() || network.isCut(own.get(0), other)) {
+                network.cut(name, other);
+            }
+            if (own.isEmpty() || network.isCut(other, own.get(0))) {
+                network.cut(other, name);
+            }
+        }
+    }
+
     private boolean isUncut(String one, String other) {
         return !fleet.network().isCut(one, other) && !fleet.network().isCut(other, one);
     }

@@ -2,9 +2,11 @@ package io.fluxgossip.examples.cli;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Put;
-import io.fluxgossip.Topic;
 import io.fluxgossip.examples.page.Actor;
+import io.fluxgossip.examples.page.Frame;
+import io.fluxgossip.examples.page.ShortText;
 import io.fluxgossip.examples.page.Watch;
+import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
@@ -12,8 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,26 +23,24 @@ final class PageActions implements Actor {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int BURST = 1_000;
-    private static final String RACE = "race";
 
     private final Fleet fleet;
     private final Watch watch;
     private final List<TextSpec> specs;
     private final int maxNodes;
     private final ThreeUses uses;
-    private final AtomicLong races = new AtomicLong();
 
     PageActions(Fleet fleet, Watch watch, List<TextSpec> specs, int maxNodes) {
         this.fleet = fleet;
         this.watch = watch;
         this.specs = specs;
         this.maxNodes = maxNodes;
-        this.uses = new ThreeUses(fleet);
+        this.uses = new ThreeUses(fleet, watch);
     }
 
     @Override
-    public Object results() {
-        return uses.results();
+    public Object results(Frame frame) {
+        return uses.results(frame);
     }
 
     @Override
@@ -52,14 +50,22 @@ final class PageActions implements Actor {
 
     @Override
     public String act(Map<String, String> action) {
+        try {
+            return perform(action);
+        } catch (GossipException refused) {
+            throw new IllegalArgumentException(refused.getMessage(), refused);
+        }
+    }
+
+    private String perform(Map<String, String> action) {
         String what = text(action, "do");
         return switch (what) {
             case "put" -> put(action);
             case "remove" -> remove(action);
             case "burst" -> burst(action);
-            case "race" -> race(node(action));
-            case "sync" -> switchTo(action, Mode.sync(), "is in sync mode");
-            case "async" -> switchTo(action, Mode.async(Demo.INTERVAL), "is in async mode");
+            case "race" -> uses.race(node(action)).blockOptional(LIMIT).orElseThrow();
+            case "sync" -> switchTo(action, Mode.sync());
+            case "async" -> switchTo(action, Mode.async(Demo.INTERVAL));
             case "compose" -> uses.compose();
             case "prices" -> uses.writePrices();
             case "stop-writes" -> uses.stop();
@@ -69,7 +75,8 @@ final class PageActions implements Actor {
             case "heal" -> heal();
             case "network" -> setLatencyAndLoss(action);
             case "pause" -> pause(node(action).id().name());
-            case "resume" -> resume(text(action, "node"));
+            case "resume" -> resume(node(action).id().name());
+            case "restore" -> restore();
             case "kill" -> kill(node(action));
             case "start" -> start(text(action, "node"));
             case "add" -> add();
@@ -78,35 +85,46 @@ final class PageActions implements Actor {
     }
 
     private String put(Map<String, String> action) {
-        TextTopic topic = tracedTopic(action);
+        TextTopic topic = topic(action);
         String key = text(action, "key");
         String value = text(action, "value");
-        written(topic, key, value).block(LIMIT);
-        return text(action, "node") + " wrote " + key + " = " + value;
+        traced(action, key, written(topic, key, value)).block(LIMIT);
+        return topic instanceof TextTopic.Plain
+                ? text(action, "node") + " wrote " + ShortText.of(key) + " = " + ShortText.of(value)
+                : text(action, "node") + " added " + ShortText.of(value) + " to " + ShortText.of(key);
     }
 
     private String remove(Map<String, String> action) {
-        tracedTopic(action).remove(text(action, "key"), Optional.empty()).block(LIMIT);
-        return text(action, "node") + " removed " + text(action, "key");
+        String key = text(action, "key");
+        if (!(topic(action) instanceof TextTopic.Plain plain)) {
+            throw new IllegalArgumentException("a counter cannot be removed; write a negative number to count down");
+        }
+        if (!plain.topic().containsKey(key)) {
+            throw new IllegalArgumentException(
+                    text(action, "node") + " has no key '" + ShortText.of(key) + "' in " + text(action, "topic"));
+        }
+        traced(action, key, plain.topic().remove(key)).block(LIMIT);
+        return text(action, "node") + " removed " + ShortText.of(key);
     }
 
     private String burst(Map<String, String> action) {
         TextTopic topic = topic(action);
         String value = text(action, "value");
-        Flux.range(1, BURST)
+        String last = "key-" + BURST;
+        Flux.range(1, BURST - 1)
                 .flatMap(number -> written(topic, "key-" + number, value))
-                .blockLast(LIMIT);
+                .then(traced(action, last, written(topic, last, value)))
+                .block(LIMIT);
         return text(action, "node") + " wrote " + BURST + " keys";
     }
 
-    /** Writes the same to a topic in sync mode and to one in async mode. */
-    private String race(GossipNode node) {
-        List<Topic<String, String>> topics = List.of(node.topic(Demo.FLAGS), node.topic(Demo.TELEMETRY));
-        String value = Long.toString(races.incrementAndGet());
-        topics.forEach(topic -> watch.follow(topic.name(), RACE));
-        Flux.fromIterable(topics).flatMap(topic -> topic.put(RACE, value)).blockLast(LIMIT);
-        return node.id().name() + " wrote to "
-                + topics.stream().map(Topic::name).collect(Collectors.joining(" and "));
+    /** Makes the page follow the key of a write, and measure that write. */
+    private Mono<Version> traced(Map<String, String> action, String key, Mono<Version> write) {
+        TextSpec spec = spec(action);
+        return write.doFirst(() -> {
+            uses.followConverged(spec);
+            watch.await(spec.name(), key);
+        });
     }
 
     private static String text(Map<String, String> action, String name) {
@@ -119,7 +137,7 @@ final class PageActions implements Actor {
 
     private GossipNode node(Map<String, String> action) {
         String name = text(action, "node");
-        return fleet.up().stream()
+        return fleet.requireUp().stream()
                 .filter(node -> node.id().name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(name + " is not up"));
@@ -128,13 +146,6 @@ final class PageActions implements Actor {
     private TextTopic topic(Map<String, String> action) {
         GossipNode node = node(action);
         return spec(action).on().apply(node);
-    }
-
-    /** Returns the topic of a write, and makes the page show the key and trace the write. */
-    private TextTopic tracedTopic(Map<String, String> action) {
-        TextTopic topic = topic(action);
-        watch.await(topic.topic().name(), text(action, "key"));
-        return topic;
     }
 
     private TextSpec spec(Map<String, String> action) {
@@ -146,13 +157,22 @@ final class PageActions implements Actor {
     }
 
     private static Mono<Version> written(TextTopic topic, String key, String value) {
-        return topic instanceof TextTopic.Plain ? topic.put(key, value, Put.plain()) : topic.add(key, value);
+        if (topic instanceof TextTopic.Plain) {
+            return topic.put(key, value, Put.plain());
+        }
+        return topic.add(key, value)
+                .onErrorMap(
+                        ArithmeticException.class,
+                        overflow -> new IllegalArgumentException(
+                                "adding " + value + " would take the counter '" + ShortText.of(key)
+                                        + "' beyond the range of a 64-bit integer",
+                                overflow));
     }
 
-    private String switchTo(Map<String, String> action, Mode mode, String effect) {
-        TextTopic topic = spec(action).on().apply(fleet.up().get(0));
-        topic.topic().switchTo(mode, Scope.CLUSTER).block(LIMIT);
-        return topic.topic().name() + " " + effect;
+    private String switchTo(Map<String, String> action, Mode mode) {
+        topic(action).topic().switchTo(mode, Scope.CLUSTER).block(LIMIT);
+        return text(action, "node") + " switched " + text(action, "topic") + " to " + ModeName.of(mode)
+                + " mode; the others follow when the switch reaches them";
     }
 
     /** Changes the settings that the action names, and keeps the others. */
@@ -172,9 +192,22 @@ final class PageActions implements Actor {
         return "the network is whole again";
     }
 
+    /** Ends all cuts and pauses. */
+    private String restore() {
+        fleet.namesUp().forEach(fleet.network()::resume);
+        return heal();
+    }
+
+    private List<String> namesToCut() {
+        if (fleet.requireUp().size() < 2) {
+            throw new IllegalArgumentException("A cut needs two nodes that are up. Start another one.");
+        }
+        return fleet.namesUp();
+    }
+
     /** Cuts the first half of the nodes off from the others. A one-way cut drops only what the first half sends. */
     private String cut(boolean bothWays) {
-        List<String> names = fleet.namesUp();
+        List<String> names = namesToCut();
         List<String> first = names.subList(0, names.size() / 2);
         List<String> others = names.subList(names.size() / 2, names.size());
         if (bothWays) {
@@ -186,7 +219,7 @@ final class PageActions implements Actor {
     }
 
     private String isolate(String name) {
-        List<String> others = new ArrayList<>(fleet.namesUp());
+        List<String> others = new ArrayList<>(namesToCut());
         others.remove(name);
         fleet.network().cut(List.of(name), others);
         return sides();
@@ -207,11 +240,17 @@ final class PageActions implements Actor {
     }
 
     private String pause(String name) {
+        if (fleet.network().isPaused(name)) {
+            throw new IllegalArgumentException(name + " is paused already");
+        }
         fleet.network().pause(name);
         return name + " is paused: its messages are held back";
     }
 
     private String resume(String name) {
+        if (!fleet.network().isPaused(name)) {
+            throw new IllegalArgumentException(name + " is not paused");
+        }
         fleet.network().resume(name);
         return name + " goes on";
     }
@@ -221,23 +260,29 @@ final class PageActions implements Actor {
         return node.id().name() + " is stopped";
     }
 
-    private String start(String name) {
+    private synchronized String start(String name) {
+        if (!fleet.hasStarted(name)) {
+            throw new IllegalArgumentException(name + " is not a node of this demo");
+        }
         if (fleet.namesUp().contains(name)) {
             throw new IllegalArgumentException(name + " is up");
         }
-        watch.add(fleet.start(name, LIMIT));
+        launch(name);
         return name + " has started again";
     }
 
-    /** During a cut the node is on the last side, since a node that reaches all others would join the sides again. */
-    private String add() {
+    private synchronized String add() {
         if (fleet.size() >= maxNodes) {
             throw new IllegalArgumentException("at most " + maxNodes + " nodes are possible");
         }
         String name = fleet.nextName();
-        List<List<String>> sides = new FleetNetwork(fleet).sides();
-        sides.stream().limit(sides.size() - 1L).forEach(side -> fleet.network().cut(side, List.of(name)));
-        watch.add(fleet.start(name, LIMIT));
+        launch(name);
         return name + " has started";
+    }
+
+    private void launch(String name) {
+        fleet.network().resume(name); // The network remembers the pause of an earlier run.
+        new FleetNetwork(fleet).placeOnOneSide(name);
+        watch.add(fleet.start(name, LIMIT));
     }
 }

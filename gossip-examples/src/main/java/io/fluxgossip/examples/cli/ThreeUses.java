@@ -3,32 +3,37 @@ package io.fluxgossip.examples.cli;
 import static java.util.Comparator.reverseOrder;
 import static java.util.Map.Entry.comparingByValue;
 
-import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
+import io.fluxgossip.examples.page.Frame;
+import io.fluxgossip.examples.page.Frame.TopicView;
 import io.fluxgossip.examples.page.Frame.Traffic;
 import io.fluxgossip.examples.page.Readings;
+import io.fluxgossip.examples.page.ShortText;
+import io.fluxgossip.examples.page.Watch;
 import io.fluxgossip.model.GossipException;
-import io.fluxgossip.model.NodeClosedException;
 import io.fluxgossip.model.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The writes and subscriptions behind the guide of the page. They run on the nodes of the demo. */
+/** The writes and subscriptions behind the guide and the race of the page. They run on the nodes of the demo. */
 final class ThreeUses implements AutoCloseable {
 
     static final TopicSpec<String, String> ROOMS = TopicSpec.of("rooms", Codec.utf8(), Codec.utf8());
@@ -36,31 +41,50 @@ final class ThreeUses implements AutoCloseable {
     static final String COLOUR = "colour";
 
     private static final List<String> ROOM_NAMES = List.of("lobby", "kitchen", "garden", "library");
+    private static final String PRICE = "price";
+    private static final String RACE = "race";
     private static final int USERS = 12;
     private static final Duration MOVE_EVERY = Duration.ofMillis(400);
     private static final Duration PRICE_EVERY = Duration.ofMillis(10);
+
+    /** The form of the prices that the guide writes. A user may write any text to the same key. */
+    private static final Pattern OWN_PRICE = Pattern.compile("\\d{1,18}");
 
     /** Time after which the writes of a step end, in case the page was closed. */
     private static final Duration LONGEST_STEP = Duration.ofMinutes(2);
 
     private final Fleet fleet;
+    private final Watch watch;
     private final Disposable.Swap step = Disposables.swap();
-    private final Disposable convergence;
+    private final AtomicLong lastPrice = new AtomicLong();
+    private final AtomicLong races = new AtomicLong();
 
-    private volatile Rooms rooms = new Rooms(List.of(), "", USERS);
+    private volatile ConvergedTopic converged;
+    private volatile Rooms rooms = Rooms.NONE;
     private volatile String lastMove = "";
-    private volatile @Nullable String converged;
-    private final Map<String, Cost> costs = new ConcurrentHashMap<>();
 
-    /** What the page shows. {@code converged} is the colour in the converged state of the first node. */
+    /** The costs of the running step, by mode. Each step has its own map, so that a late result cannot enter the next. */
+    private volatile Map<String, Cost> costs = Map.of();
+
+    private volatile Map<String, String> raceModes = Map.of();
+
+    /**
+     * What the page shows.
+     *
+     * @param converged the converged state of the key that was last written
+     * @param raceModes the mode of each topic on the writer of the last race
+     */
     record Results(
             Rooms rooms,
             String lastMove,
             Map<String, Cost> costs,
-            @Nullable String converged) {}
+            ConvergedTopic.Emitted converged,
+            Map<String, String> raceModes) {}
 
-    /** The rooms by their number of users, as one node sees them, and the number of all users. */
-    record Rooms(List<Room> ranking, String node, int users) {}
+    /** The rooms by their number of users as one node sees them, and whether that node has all users of the step. */
+    record Rooms(List<Room> ranking, String node, boolean hasAllUsers) {
+        static final Rooms NONE = new Rooms(List.of(), "", false);
+    }
 
     /** A room in the ranking. */
     record Room(String name, long users) {}
@@ -77,61 +101,90 @@ final class ThreeUses implements AutoCloseable {
         }
     }
 
-    ThreeUses(Fleet fleet) {
+    ThreeUses(Fleet fleet, Watch watch) {
         this.fleet = fleet;
-        this.convergence = Flux.defer(() -> Flux.fromIterable(fleet.up()).take(1))
-                .flatMap(node -> node.topic(Demo.FLAGS).converged(Ack.holders()))
-                .doOnNext(state -> converged = state.get(COLOUR))
-                .onErrorComplete(NodeClosedException.class)
-                .repeatWhen(stopped -> stopped.delayElements(MOVE_EVERY))
-                .subscribe();
+        this.watch = watch;
+        this.converged = new ConvergedTopic(fleet, TextSpec.plain(Demo.FLAGS));
     }
 
-    Results results() {
-        return new Results(rooms, lastMove, Map.copyOf(costs), converged);
+    Results results(Frame frame) {
+        ConvergedTopic followed = converged;
+        String key = frame.topics().stream()
+                .filter(topic -> topic.name().equals(followed.name()))
+                .findFirst()
+                .map(TopicView::key)
+                .orElse(null);
+        return new Results(rooms, lastMove, Map.copyOf(costs), followed.emitted(key), raceModes);
+    }
+
+    /** Reports the converged state of this topic. Only one has a subscriber, since confirmations add to the traffic. */
+    synchronized void followConverged(TextSpec topic) {
+        if (!step.isDisposed() && !converged.name().equals(topic.name())) {
+            converged.close();
+            converged = new ConvergedTopic(fleet, topic);
+        }
     }
 
     /** Moves users on all nodes in turn, and ranks the rooms on the last node. */
     String compose() {
         GossipNode reader = last();
-        View<String, Long> perRoom = reader.topic(ROOMS).view().countBy((user, room) -> room);
-        Flux<?> ranking = perRoom.top(ROOM_NAMES.size(), comparingByValue(reverseOrder()))
-                .map(top -> new Rooms(
-                        top.stream()
-                                .map(room -> new Room(room.getKey(), room.getValue()))
-                                .toList(),
-                        reader.id().name(),
-                        USERS))
+        Topic<String, String> topic = reader.topic(ROOMS);
+        View<String, Long> perRoom = topic.view().countBy((user, room) -> room);
+        Flux<List<Room>> ranking = perRoom.top(ROOM_NAMES.size(), comparingByValue(reverseOrder()))
+                .map(top -> top.stream()
+                        .map(room -> new Room(ShortText.of(room.getKey()), room.getValue()))
+                        .toList());
+        Flux<Boolean> hasAllUsers = topic.states()
+                .map(state -> IntStream.range(0, USERS).allMatch(number -> state.get(user(number)) != null));
+        Flux<?> results = Flux.combineLatest(
+                        ranking,
+                        hasAllUsers,
+                        (top, all) -> new Rooms(top, reader.id().name(), all))
                 .doOnNext(latest -> rooms = latest);
         Flux<?> moves = Flux.concat(
                         Flux.range(0, USERS), Flux.range(USERS, Short.MAX_VALUE).delayElements(MOVE_EVERY))
                 .concatMap(this::move);
-        return begin(ranking, moves, "users move between rooms");
+        watch.show(ROOMS.name(), user(0));
+        return begin(results, moves, "users move between rooms");
+    }
+
+    private static String user(int number) {
+        return "user-" + (1 + number % USERS);
     }
 
     private Mono<Version> move(int number) {
         List<GossipNode> up = fleet.up();
+        if (up.isEmpty()) {
+            return Mono.empty();
+        }
         GossipNode node = up.get(number % up.size());
-        String user = "user-" + (1 + number % USERS);
         String room = ROOM_NAMES.get(ThreadLocalRandom.current().nextInt(ROOM_NAMES.size()));
-        lastMove = user + " enters the " + room + " on " + node.id().name();
-        return node.topic(ROOMS).put(user, room);
+        lastMove = user(number) + " enters the " + room + " on " + node.id().name();
+        return node.topic(ROOMS).put(user(number), room);
     }
 
     /** Writes a price on the first node all the time, and measures what that costs in the current mode. */
     String writePrices() {
-        Topic<String, String> writer = fleet.up().get(0).topic(PRICES);
+        Topic<String, String> writer = fleet.requireUp().get(0).topic(PRICES);
+        Map<String, Cost> measured = new ConcurrentHashMap<>();
+        Consumer<Cost> add = cost -> measured.merge(ModeName.of(writer.mode()).toString(), cost, Cost::plus);
         NavigableMap<Long, Long> unseenSince = new ConcurrentSkipListMap<>();
-        long first = Long.parseLong(Objects.requireNonNullElse(writer.get("price"), "0")) + 1;
         Flux<?> writes = Flux.interval(PRICE_EVERY).onBackpressureDrop().concatMap(tick -> {
-            unseenSince.put(first + tick, System.nanoTime());
-            return writer.put("price", Long.toString(first + tick));
+            long price = lastPrice.incrementAndGet();
+            unseenSince.put(price, System.nanoTime());
+            return writer.put(PRICE, Long.toString(price));
         });
-        Flux<?> delays = last().topic(PRICES).value("price").doOnNext(price -> {
-            Map<Long, Long> seen = unseenSince.headMap(Long.parseLong(price.orElse("0")), true);
-            seen.values().forEach(nanos -> add(writer, new Cost(1, (System.nanoTime() - nanos) / 1e6, 0, 0, 0)));
-            seen.clear();
-        });
+        Flux<?> delays = last().topic(PRICES)
+                .value(PRICE)
+                .flatMap(Mono::justOrEmpty)
+                .filter(OWN_PRICE.asMatchPredicate())
+                .map(Long::valueOf)
+                .filter(unseenSince::containsKey)
+                .doOnNext(price -> {
+                    Map<Long, Long> seen = unseenSince.headMap(price, true);
+                    seen.values().forEach(nanos -> add.accept(new Cost(1, (System.nanoTime() - nanos) / 1e6, 0, 0, 0)));
+                    seen.clear();
+                });
         Readings readings = new Readings(fleet.meters());
         Flux<?> traffic = Flux.interval(Duration.ZERO, MOVE_EVERY)
                 .onBackpressureDrop()
@@ -142,25 +195,35 @@ final class ThreeUses implements AutoCloseable {
                 .doOnNext(pair -> {
                     Traffic before = pair.get(0).getT2();
                     Traffic after = pair.get(1).getT2();
-                    add(
-                            writer,
-                            new Cost(
-                                    0,
-                                    0,
-                                    pair.get(1).getT1() / 1e3,
-                                    after.bytes() - before.bytes(),
-                                    after.messages() - before.messages()));
+                    add.accept(new Cost(
+                            0,
+                            0,
+                            pair.get(1).getT1() / 1e3,
+                            after.bytes() - before.bytes(),
+                            after.messages() - before.messages()));
                 });
-        costs.clear();
+        costs = measured;
+        followConverged(TextSpec.plain(Demo.FLAGS));
+        watch.show(PRICES.name(), PRICE);
         return begin(Flux.merge(delays, traffic), writes, "100 prices a second are written");
     }
 
-    private void add(Topic<String, String> prices, Cost cost) {
-        costs.merge(ModeName.of(prices.mode()).toString(), cost, Cost::plus);
+    /** Writes the same value to two topics, of which one begins in sync mode and the other in async mode. */
+    Mono<String> race(GossipNode node) {
+        List<Topic<String, String>> topics = List.of(node.topic(Demo.FLAGS), node.topic(Demo.TELEMETRY));
+        String value = Long.toString(races.incrementAndGet());
+        raceModes = topics.stream()
+                .collect(Collectors.toMap(
+                        Topic::name, topic -> ModeName.of(topic.mode()).toString()));
+        topics.forEach(topic -> watch.follow(topic.name(), RACE));
+        return Flux.fromIterable(topics)
+                .flatMap(topic -> topic.put(RACE, value))
+                .then(Mono.just(node.id().name() + " wrote to "
+                        + topics.stream().map(Topic::name).collect(Collectors.joining(" and "))));
     }
 
     private GossipNode last() {
-        List<GossipNode> up = fleet.up();
+        List<GossipNode> up = fleet.requireUp();
         return up.get(up.size() - 1);
     }
 
@@ -173,14 +236,17 @@ final class ThreeUses implements AutoCloseable {
         return description;
     }
 
+    /** Ends the running step, and forgets its results. */
     String stop() {
         step.update(Disposables.disposed());
+        rooms = Rooms.NONE;
+        costs = Map.of();
         return "the writes have stopped";
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         step.dispose();
-        convergence.dispose();
+        converged.close();
     }
 }

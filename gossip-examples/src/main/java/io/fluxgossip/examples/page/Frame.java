@@ -25,6 +25,7 @@ public record Frame(
      * @param state its health if it runs in this process, otherwise its state as a member
      * @param prints its fingerprints by topic, which are equal for equal content; empty if unknown
      * @param keys its number of keys, by topic
+     * @param modes its own mode, by topic
      * @param values its value of the displayed key, by topic; long values are truncated
      * @param holds for a node in another process: whether it holds the last write of that key, by topic, if known
      * @param reasons the reasons for its state, as text
@@ -35,13 +36,14 @@ public record Frame(
             String address,
             Map<String, String> prints,
             Map<String, Integer> keys,
+            Map<String, String> modes,
             Map<String, String> values,
             Map<String, Boolean> holds,
             List<String> reasons) {
 
         /** A node that does not run in this process, or not any more. */
         static NodeView ofOther(String name, String state, String address, Map<String, Boolean> holds) {
-            return new NodeView(name, state, address, Map.of(), Map.of(), Map.of(), holds, List.of());
+            return new NodeView(name, state, address, Map.of(), Map.of(), Map.of(), Map.of(), holds, List.of());
         }
     }
 
@@ -54,8 +56,9 @@ public record Frame(
     public record LinkView(String from, String to, long pushes, long announcements) {}
 
     /**
-     * A topic, with the mode that it has on the first node.
+     * A topic.
      *
+     * @param mode that of all nodes of this process, or {@code mixed} if they differ; null if none is up
      * @param window for how long writes are gathered, in milliseconds, mean over the nodes
      * @param stale share of the pushes that were duplicates, mean over the nodes
      * @param p50 milliseconds after which half of the nodes had a write; 0 if none was followed yet
@@ -64,7 +67,7 @@ public record Frame(
      */
     public record TopicView(
             String name,
-            String mode,
+            @Nullable String mode,
             double window,
             double stale,
             double p50,

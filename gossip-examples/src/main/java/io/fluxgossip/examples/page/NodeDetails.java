@@ -14,13 +14,17 @@ import java.util.TreeMap;
  * @param missing a recent write that has not reached the node, and why; empty if there is none
  * @param members the state of each member that the node knows
  * @param entries the first 100 entries of a topic; long values are truncated
+ * @param omitted the number of further entries
  * @param counters the counters that are not 0
  */
 record NodeDetails(
-        String missing, Map<String, String> members, Map<String, String> entries, Map<String, Long> counters) {
+        String missing,
+        Map<String, String> members,
+        Map<String, String> entries,
+        int omitted,
+        Map<String, Long> counters) {
 
     private static final int MAX_ENTRIES = 100;
-    private static final int MAX_CHARACTERS = 100;
 
     static NodeDetails of(GossipNode node, ReplicatedTopic topic, Readings readings, String missing) {
         Map<String, String> members = new TreeMap<>();
@@ -28,17 +32,13 @@ record NodeDetails(
                 .forEach(member ->
                         members.put(member.name(), member.state().toString().toLowerCase(Locale.ROOT)));
         Map<String, String> entries = Map.of();
+        int omitted = 0;
         if (topic instanceof ReadableTopic<?, ?> readable) {
             entries = entriesOf(readable);
+            omitted = Math.max(0, readable.size() - MAX_ENTRIES);
         }
         return new NodeDetails(
-                missing, members, entries, readings.counters(node.id().name()));
-    }
-
-    /** The text of a value, cut if it is long. */
-    static String shortened(Object value) {
-        String text = value.toString();
-        return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
+                missing, members, entries, omitted, readings.counters(node.id().name()));
     }
 
     private static <K> Map<String, String> entriesOf(ReadableTopic<K, ?> topic) {
@@ -49,7 +49,7 @@ record NodeDetails(
                 .forEach(key -> {
                     Object held = topic.get(key);
                     if (held != null) {
-                        entries.put(key.toString(), shortened(held));
+                        entries.put(key.toString(), ShortText.of(held));
                     }
                 });
         return entries;

@@ -49,8 +49,9 @@ final class PageEvents {
         next.nodes().forEach(node -> addEvents(node, at, events));
         addEvents(next.links(), at, events);
         for (TopicView topic : next.topics()) {
-            if (!topic.mode().equals(modes.put(topic.name(), topic.mode()))) {
-                events.add(new Event.Mode(at, topic.name(), topic.mode()));
+            String mode = topic.mode();
+            if (mode != null && !mode.equals(modes.put(topic.name(), mode))) {
+                events.add(new Event.Mode(at, topic.name(), mode));
             }
             addEvents(topic.name(), next.nodes(), at, events);
         }

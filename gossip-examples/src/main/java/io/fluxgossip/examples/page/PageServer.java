@@ -95,7 +95,7 @@ public final class PageServer implements AutoCloseable {
     private static String toJson(Frame frame, @Nullable Controls controls) {
         ObjectNode json = JSON.valueToTree(frame);
         return JSON.writeValueAsString(
-                controls == null ? json : json.putPOJO("uses", controls.actor().results()));
+                controls == null ? json : json.putPOJO("uses", controls.actor().results(frame)));
     }
 
     private static String reason(RuntimeException failure) {
@@ -182,10 +182,13 @@ public final class PageServer implements AutoCloseable {
                 .defaultIfEmpty("")
                 .flatMap(text -> Mono.fromCallable(() -> act(actor, text)).subscribeOn(Schedulers.boundedElastic()))
                 .flatMap(done -> Mono.from(sendText(response, HttpResponseStatus.OK, done)))
-                .onErrorResume(
-                        IllegalArgumentException.class,
-                        wrong -> Mono.from(sendText(
-                                response, HttpResponseStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()))));
+                .onErrorResume(failure -> Mono.from(sendFailure(response, failure)));
+    }
+
+    private static Publisher<Void> sendFailure(HttpServerResponse response, Throwable failure) {
+        return failure instanceof IllegalArgumentException
+                ? sendText(response, HttpResponseStatus.BAD_REQUEST, String.valueOf(failure.getMessage()))
+                : sendText(response, HttpResponseStatus.INTERNAL_SERVER_ERROR, "the action failed: " + failure);
     }
 
     private static String act(Actor actor, String text) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,7 +90,7 @@ public final class Watch {
     }
 
     private void note(String node, String topic, Event.Received<?> event) {
-        String payload = NodeDetails.shortened(event.payload());
+        String payload = ShortText.comparable(event.payload());
         arrivals.note(new Sighting(node, topic, "event " + event.number(), payload, versionOf(event)), true);
     }
 
@@ -139,7 +140,7 @@ public final class Watch {
         protected void hookOnNext(Change<String, ?> change) {
             if (change instanceof Change.Put<String, ?> put) {
                 shown.putIfAbsent(topic.name(), put.key());
-                note(put.key(), NodeDetails.shortened(put.value()), put.version());
+                note(put.key(), ShortText.comparable(put.value()), put.version());
             } else if (change instanceof Change.Removed<String, ?> removed) {
                 note(removed.key(), null, removed.version());
             } else {
@@ -178,7 +179,8 @@ public final class Watch {
 
     private Frame frame(boolean open, List<NodeView> views, Map<String, String> keys) {
         List<WriteView> writes = arrivals.last(); // read first, so that the links include their pushes
-        return new Frame(open, views, network.links(), topics(keys), writes, readings.traffic(), network.conditions());
+        return new Frame(
+                open, views, network.links(), topics(views, keys), writes, readings.traffic(), network.conditions());
     }
 
     private Mono<NodeView> view(GossipNode node, Map<String, String> shownKeys) {
@@ -189,6 +191,7 @@ public final class Watch {
                         node.address().toString(),
                         texts(prints),
                         keys(node),
+                        modes(node),
                         values(node, shownKeys),
                         Map.of(),
                         node.currentHealth().reasons()))
@@ -207,6 +210,12 @@ public final class Watch {
         return keys;
     }
 
+    private Map<String, String> modes(GossipNode node) {
+        Map<String, String> modes = new HashMap<>();
+        topics.forEach(topic -> modes.put(topic.name(), mode(topic.on().apply(node))));
+        return modes;
+    }
+
     private Map<String, String> values(GossipNode node, Map<String, String> shownKeys) {
         Map<String, String> values = new HashMap<>();
         for (Watched topic : topics) {
@@ -214,7 +223,7 @@ public final class Watch {
             if (key != null && topic.on().apply(node) instanceof ReadableTopic<?, ?> readable) {
                 Object value = valueOf(readable, key);
                 if (value != null) {
-                    values.put(topic.name(), NodeDetails.shortened(value));
+                    values.put(topic.name(), ShortText.comparable(value));
                 }
             }
         }
@@ -249,25 +258,29 @@ public final class Watch {
         return member.state().toString().toLowerCase(Locale.ROOT);
     }
 
-    private List<TopicView> topics(Map<String, String> shownKeys) {
-        GossipNode first = first();
-        return first == null
-                ? List.of()
-                : topics.stream()
-                        .map(topic -> view(topic.on().apply(first), shownKeys.get(topic.name())))
-                        .toList();
+    private List<TopicView> topics(List<NodeView> views, Map<String, String> shownKeys) {
+        return topics.stream()
+                .map(topic -> view(topic.name(), views, shownKeys.get(topic.name())))
+                .toList();
     }
 
-    private TopicView view(ReplicatedTopic topic, @Nullable String shownKey) {
-        String name = topic.name();
+    private TopicView view(String name, List<NodeView> views, @Nullable String shownKey) {
         return new TopicView(
                 name,
-                mode(topic),
+                commonMode(name, views),
                 readings.mean(GossipMeter.WINDOW, name),
                 readings.mean(GossipMeter.DUPLICATES, name),
                 arrivals.percentile(name, 0.5),
                 arrivals.percentile(name, 0.99),
                 shownKey);
+    }
+
+    private static @Nullable String commonMode(String topic, List<NodeView> views) {
+        return views.stream()
+                .map(node -> node.modes().get(topic))
+                .filter(Objects::nonNull)
+                .reduce((one, other) -> one.equals(other) ? one : "mixed")
+                .orElse(null);
     }
 
     private static String mode(ReplicatedTopic topic) {
@@ -300,12 +313,13 @@ public final class Watch {
                         .flatMapIterable(Explanation::members)
                         .filter(member -> member.name().equals(name) && member.receipt() != Receipt.HELD)
                         .next()
-                        .map(member -> "It lacks " + lacking.write().key() + " of "
-                                + lacking.write().writer() + ": "
-                                + member.receipt()
-                                        .name()
-                                        .toLowerCase(Locale.ROOT)
-                                        .replace('_', ' ')));
+                        .map(member ->
+                                "It lacks " + ShortText.of(lacking.write().key()) + " of "
+                                        + lacking.write().writer() + ": "
+                                        + member.receipt()
+                                                .name()
+                                                .toLowerCase(Locale.ROOT)
+                                                .replace('_', ' ')));
     }
 
     private @Nullable GossipNode first() {

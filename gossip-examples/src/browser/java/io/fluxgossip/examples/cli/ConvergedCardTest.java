@@ -1,0 +1,91 @@
+package io.fluxgossip.examples.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.Member;
+import org.junit.jupiter.api.Test;
+
+/** Compares the page's card of the converged state with what the nodes hold. */
+class ConvergedCardTest extends BrowserTest {
+
+    private void awaitConverged(String value) {
+        page.waitForFunction("value => document.getElementById('converged').textContent === value", value);
+        awaitText("waiting", "Every node that is up holds this value.");
+    }
+
+    /** The pause keeps the write on its writer for longer than the next exchange would. */
+    @Test
+    void nodesThatLackAnAsyncWriteAreNamedAndNoneAsFailed() {
+        write("node-1", "old");
+        awaitConverged("old");
+        perform("mode", "node-1", "async");
+        awaitText("mode-now", "exchanges digests");
+        fleet.network().pause("node-3");
+
+        write("node-3", "new");
+
+        awaitText("waiting", "node-1, node-2, node-4 and node-5 lack this value.");
+        assertThat(page.innerText("#convergence"))
+                .containsSubsequence("colour in flags, as node-3 holds it", "new", "on node-1 has emitted", "old")
+                .doesNotContain("failed");
+        assertThat(flags()).extracting(topic -> topic.get("colour")).containsExactly("old", "old", "new", "old", "old");
+        fleet.network().resume("node-3");
+        awaitConverged("new");
+        awaitOnAll("colour", "new");
+    }
+
+    @Test
+    void stoppedNodeIsNamedAsFailedOnceTheReaderRegardsItSo() {
+        perform("nodes", "node-4", "kill");
+        write("node-2", "later");
+
+        awaitText("waiting", "does not wait for members that node-1 regards as failed: node-4.");
+        assertThat(node("node-1").currentMembers()).extracting(Member::name).doesNotContain("node-4");
+        awaitConverged("later");
+
+        perform("nodes", "node-4", "start");
+        page.waitForFunction("() => !document.getElementById('waiting').textContent.includes('failed')");
+        assertThat(node("node-1").currentMembers()).extracting(Member::name).contains("node-4");
+    }
+
+    @Test
+    void cardFollowsTheKeyThatWasLastWritten() {
+        write("node-1", "blue");
+        awaitConverged("blue");
+        perform("nodes", "node-5", "pause");
+
+        write("node-1", "flags", "shape", "round");
+
+        awaitText("held-by", "shape in flags");
+        awaitText("waiting", "converged() waits for node-5. node-5 lacks this value.");
+        assertThat(page.textContent("#held")).isEqualTo("round");
+        assertThat(page.textContent("#converged")).isEqualTo("no value");
+        assertThat(node("node-5").topic(Demo.FLAGS).containsKey("shape")).isFalse();
+        perform("nodes", "node-5", "resume");
+        awaitConverged("round");
+
+        write("node-2", "visits", "home", "7");
+
+        awaitText("held-by", "home in visits, as node-2 holds it");
+        awaitConverged("7");
+        assertThat(fleet.up())
+                .extracting(node -> node.topic(Demo.VISITS).get("home"))
+                .containsOnly(7L);
+    }
+
+    @Test
+    void longValuesConvergeAndAreToldApart() {
+        String beginning = "v".repeat(100);
+        write("node-1", beginning + "1");
+        awaitConverged("v".repeat(40) + "…");
+        assertThat(page.textContent("#waiting")).doesNotContain("waits");
+        awaitOnAll("colour", beginning + "1");
+        perform("nodes", "node-5", "pause");
+
+        write("node-1", beginning + "2");
+
+        awaitText("waiting", "converged() waits for node-5. node-5 lacks this value.");
+        awaitText("agreement", "colour has 2 states");
+        assertThat(node("node-5").topic(Demo.FLAGS).get("colour")).endsWith("1");
+    }
+}

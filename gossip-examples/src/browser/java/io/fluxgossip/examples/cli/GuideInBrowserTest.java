@@ -1,0 +1,109 @@
+package io.fluxgossip.examples.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Follows the page's guide after other writes, across reloads, with the keyboard, and without nodes. */
+class GuideInBrowserTest extends BrowserTest {
+
+    @Test
+    void guideWorksAfterOtherWritesAndAfterEachReload() {
+        write("node-1", "prices", "price", "2.50");
+        write("node-2", "rooms", "guest", "attic");
+        perform("write", "node-2", "burst");
+        write("node-1", "flags", "colour", "pink");
+
+        for (int step = 1; step <= STEPS; step++) {
+            advanceGuide(step);
+            assertNodesAreAsAfter(step);
+            page.reload();
+            page.waitForSelector("#picture .node");
+            assertThat(page.locator("#steps .done").count()).isEqualTo(step);
+            if (step < 4) {
+                write("node-3", "prices", "price", "step " + step);
+            }
+        }
+
+        assertThat(page.textContent("#steps"))
+                .contains("converged() stays blue, and waits for node-5", "all hold pink", "orange, wins")
+                .doesNotContain("not yet", "–");
+    }
+
+    private void assertNodesAreAsAfter(int step) {
+        switch (step) {
+            case 1 -> assertColours("blue", "blue", "blue", "blue", "blue");
+            case 2 -> {
+                assertThat(node("node-5").topic(ThreeUses.ROOMS).size()).isEqualTo(1_013);
+                assertThat(page.textContent("#rooms li:first-child")).isEqualTo("attic1001");
+            }
+            case 3 ->
+                assertThat(node("node-1").topic(ThreeUses.PRICES).mode().pushes())
+                        .isFalse();
+            case 4 -> assertColours("pink", "pink", "pink", "pink", "blue");
+            case 5 -> assertColours("pink", "pink", "pink", "pink", "pink");
+            case 6 -> assertColours("green", "green", "orange", "orange", "orange");
+            default -> assertColours("orange", "orange", "orange", "orange", "orange");
+        }
+    }
+
+    private void assertColours(String... colours) {
+        assertThat(flags()).extracting(topic -> topic.get("colour")).containsExactly(colours);
+    }
+
+    @Test
+    void enterGoesThroughAllSteps() {
+        assertThat(page.getAttribute("nav a[href='#cluster']", "aria-current")).isEqualTo("page");
+        page.focus("#next");
+
+        for (int step = 1; step <= STEPS; step++) {
+            page.keyboard().press("Enter");
+            awaitStep(step);
+            assertThat(page.evaluate("() => document.activeElement.id")).isEqualTo("next");
+        }
+
+        assertColours("orange", "orange", "orange", "orange", "orange");
+    }
+
+    @Test
+    void stepWithoutAResultGetsNoTickAndCanBeRepeated() {
+        fleet.network().loss(1);
+        page.click("#next");
+
+        awaitText("guide-failure", "The step has no result");
+        assertThat(page.locator("#steps .done").count()).isZero();
+        assertThat(node("node-2").topic(Demo.FLAGS).get("colour")).isNull();
+        assertThat(page.textContent("#next")).isEqualTo("Write blue");
+        assertThat(page.isEnabled("#next")).isTrue();
+    }
+
+    @Test
+    void withoutNodesThePageSaysWhatToDoAndThatWorks() {
+        for (String name : fleet.namesUp()) {
+            perform("nodes", name, "kill");
+        }
+        awaitText("agreement", "No node is up.");
+        awaitText("waiting", "click “Start again”");
+        page.click("#next");
+        awaitText("guide-failure", "click “Start again”");
+        click("write", "put");
+        awaitRefusal("write", "click “Start again”");
+        click("mode", "async");
+        awaitRefusal("mode", "click “Start again”");
+        click("network", "cut");
+        awaitRefusal("network", "click “Start again”");
+        takePicture("without-nodes");
+        assertThat(page.innerText("#cluster"))
+                .doesNotContain("undefined", "null", "NaN")
+                .doesNotContainPattern("\\s-\\d");
+
+        perform("nodes", "node-1", "add");
+        page.waitForSelector("#picture [data-node=node-6]");
+        page.click("#next");
+        awaitText("guide-failure", "needs two nodes");
+        perform("nodes", "node-2", "start");
+        awaitText("agreement", "All 2 nodes");
+        advanceGuide(1);
+        assertColours("blue", "blue");
+    }
+}
