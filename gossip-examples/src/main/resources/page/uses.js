@@ -45,7 +45,7 @@ function showRanking({ rooms, lastMove }) {
 
 function showConvergence(converged) {
   const { topic, key, holder, held, reader, hasState, value } = converged;
-  write(byId('held-by'), `${short(key ?? 'no key')} in ${topic}, as ${holder ?? 'no node'} holds it`);
+  write(byId('held-by'), `${short(key ?? 'no key')} in ${topic}${holder ? `, as ${holder} holds it` : ''}`);
   showValue('held', textOf(held), held);
   write(byId('converged-on'), reader ? `converged() on ${reader} has emitted` : 'converged() has emitted');
   showValue('converged', hasState ? textOf(value) : 'nothing yet', value);
@@ -62,7 +62,8 @@ function sentencesOf({ holder, held, reader, members, lacking, awaited, failed, 
   const sentences = [];
   // The reader does not wait for a write of a node that is not its member.
   if (!isEmitted && (holder === reader || members.includes(holder))) {
-    sentences.push(`converged() waits for ${awaited.length > 0 ? list(awaited) : 'confirmations'}.`);
+    sentences.push(awaited.length > 0 ? `converged() waits for ${list(awaited)}.`
+      : lacking.includes(reader) ? `converged() waits until the write reaches ${reader}.` : 'converged() waits for confirmations.');
   }
   if (lacking.length === 0) {
     sentences.push(held === null ? 'No node that is up has this key.' : 'Every node that is up holds this value.');

@@ -36,7 +36,7 @@ function isShown(write, nodes) {
  *
  * @returns what converged() has emitted, and: `held`, the value on the node `holder`, which is the writer while that is
  *     up; `lacking`, the nodes that are up and have another value; `awaited`, the members of the reader that cannot
- *     confirm that value
+ *     confirm what the reader holds
  */
 function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const { topic, reader, members } = converged;
@@ -49,8 +49,8 @@ function convergedOf({ uses: { converged }, nodes, topics, writes, network }) {
   const lacking = up.filter(node => (node.values[topic] ?? null) !== held).map(node => node.name);
   const reachable = sides.find(side => side.includes(reader)) ?? [];
   const isSilent = name => paused.includes(reader) || paused.includes(name) || !reachable.includes(name);
-  const awaited = nodes.map(node => node.name)
-    .filter(name => name === reader ? lacking.includes(name) : members.includes(name) && (lacking.includes(name) || isSilent(name)));
+  const isBehindReader = name => lacking.includes(name) && !lacking.includes(reader);
+  const awaited = nodes.map(node => node.name).filter(name => members.includes(name) && (isSilent(name) || isBehindReader(name)));
   const isEmitted = converged.hasState && converged.value === held;
   return { ...converged, key, holder: holder?.name, held, lacking, awaited, isEmitted };
 }

@@ -3,10 +3,26 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Member;
+import io.fluxgossip.fixtures.Await;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Compares the page's card of the converged state with what the nodes hold. */
 class ConvergedCardTest extends BrowserTest {
+
+    /** The nodes need about 20 s to regard those behind a cut as failed. */
+    private static final Duration DETECTION = Duration.ofMinutes(1);
+
+    private void awaitMembersOfReader(String... names) {
+        Await.until(
+                "node-1 has the members " + List.of(names),
+                DETECTION,
+                () -> node("node-1").currentMembers().stream()
+                        .map(Member::name)
+                        .toList()
+                        .equals(List.of(names)));
+    }
 
     private void awaitConverged(String value) {
         page.waitForFunction("value => document.getElementById('converged').textContent === value", value);
@@ -35,12 +51,27 @@ class ConvergedCardTest extends BrowserTest {
     }
 
     @Test
+    void duringACutTheReaderWaitsForTheOtherSideUntilThatHasFailed() {
+        click("network", "cut");
+        page.waitForSelector("#cut:text('2 | 3')");
+        write("node-1", "left");
+        write("node-5", "right");
+
+        awaitText("waiting", "converged() waits for node-3, node-4 and node-5. node-1 and node-2 lack this value.");
+
+        awaitMembersOfReader("node-2");
+        awaitText("waiting", "node-1 regards as failed: node-3, node-4 and node-5.");
+        awaitText("converged", "left");
+        assertThat(page.textContent("#waiting")).doesNotContain("waits");
+    }
+
+    @Test
     void stoppedNodeIsNamedAsFailedOnceTheReaderRegardsItSo() {
         perform("nodes", "node-4", "kill");
         write("node-2", "later");
 
+        awaitMembersOfReader("node-2", "node-3", "node-5");
         awaitText("waiting", "does not wait for members that node-1 regards as failed: node-4.");
-        assertThat(node("node-1").currentMembers()).extracting(Member::name).doesNotContain("node-4");
         awaitConverged("later");
 
         perform("nodes", "node-4", "start");
