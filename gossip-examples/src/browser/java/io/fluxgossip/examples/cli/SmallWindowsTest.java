@@ -3,6 +3,7 @@ package io.fluxgossip.examples.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -68,7 +69,9 @@ class SmallWindowsTest extends BrowserTest {
         takePicture("details-" + width);
         assertInWindow("#closeup");
         assertInWindow("#entries dd:text('short')");
-        assertThat(page.locator("#entries dd:text('short')").boundingBox().width)
+        assertThat(Objects.requireNonNull(
+                                page.locator("#entries dd:text('short')").boundingBox())
+                        .width)
                 .isGreaterThan(100);
         assertThat(page.evaluate("() => document.documentElement.scrollWidth")).isEqualTo(width);
     }

@@ -63,7 +63,7 @@ final class ThreeUses implements AutoCloseable {
     private volatile Rooms rooms = Rooms.NONE;
     private volatile String lastMove = "";
 
-    /** The costs of the running step, by mode. Each step has its own map, so that a late result cannot enter the next. */
+    /** The costs of the running step, by mode. Each step has its own map, so a late result cannot enter the next. */
     private volatile Map<String, Cost> costs = Map.of();
 
     private volatile Map<String, String> raceModes = Map.of();

@@ -3,7 +3,7 @@ package io.fluxgossip.examples.page;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Shortens users' text for the page. A character is what a reader sees as one, such as an emoji or an accented letter. */
+/** Shortens users' text for the page. A character is what a reader sees as one, such as an emoji. */
 public final class ShortText {
 
     private static final int MAX_CHARACTERS = 100;
