@@ -1,7 +1,7 @@
 package io.fluxgossip.codec;
 
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.internal.Names;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -119,7 +119,12 @@ public final class CheckedJson<T> {
         if (isStrict) {
             T read = read(writer, json);
             if (!Arrays.equals(json, writer.write(read))) {
-                throw new IllegalArgumentException("it would be read back differently: " + read);
+                throw new UnfitValueException(
+                        "it would be read back differently"
+                                + SameContent.firstDifference(object, read)
+                                        .map(path -> " in '" + path + "'")
+                                        .orElse(""),
+                        null);
             }
         }
         CHECKS.get(format.rawType()).check(format, writer, object, json);
@@ -140,6 +145,19 @@ public final class CheckedJson<T> {
             }
             throw unreadable;
         }
+    }
+
+    /** Names the class of an error, or of the checked exception that it only wraps. */
+    static String kindOf(Throwable fault) {
+        Throwable cause = fault.getCause();
+        boolean isWrapper = fault instanceof UncheckedIOException || fault.getClass() == IllegalArgumentException.class;
+        return (isWrapper && cause != null ? cause : fault).getClass().getSimpleName();
+    }
+
+    /** Names the property at which Jackson has failed; empty if that is unknown. */
+    static String placeOf(JsonFormat<?> format, Throwable fault) {
+        List<String> path = format.propertiesAt(fault);
+        return path.isEmpty() ? "" : " at property '" + String.join(".", path) + "'";
     }
 
     T decode(Bytes bytes) {
@@ -244,7 +262,7 @@ public final class CheckedJson<T> {
                 LOG.warn(
                         "{} has written a value that it cannot read back: {}. Codec.strictJson refuses such values",
                         codec,
-                        Names.onOneLine(String.valueOf(unreadable.getMessage())));
+                        kindOf(unreadable) + placeOf(writer, unreadable));
             }
         }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses an object whose JSON does not bring its classes back: Jackson cannot create one of them, or creates a
- * superclass that lacks some properties. Only classes decide, not the values of fields. An object is read back if it has
- * a class in a field in which that class has not passed yet. Safe for any thread.
+ * superclass that lacks some properties. Only classes decide, not the values of fields. An object is read back if it
+ * has a class in a field in which that class has not passed yet. Safe for any thread.
  */
 final class ClassCheck {
 
@@ -64,7 +64,7 @@ final class ClassCheck {
             return CheckedJson.read(format, json);
         } catch (RuntimeException unreadable) {
             format.unreadableClassOf(unreadable).ifPresent(type -> {
-                throw new IllegalArgumentException(
+                throw new UnfitValueException(
                         "Jackson cannot read a " + type.getName() + " back. " + remedyFor(type), unreadable);
             });
             return null;
@@ -91,8 +91,10 @@ final class ClassCheck {
             List<String> lost =
                     copies.contains(Place.of(part).with(base)) ? lostProperties(format, type, base) : List.of();
             if (!lost.isEmpty()) {
-                throw new IllegalArgumentException("a " + type.getName() + " would be read back as a " + base.getName()
-                        + ", without " + lost + ". " + annotate(base));
+                throw new UnfitValueException(
+                        "a " + type.getName() + " would be read back as a " + base.getName() + ", without " + lost
+                                + ". " + annotate(base),
+                        null);
             }
         }
     }

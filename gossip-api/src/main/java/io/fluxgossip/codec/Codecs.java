@@ -98,4 +98,15 @@ public final class Codecs {
             return json.toString();
         }
     }
+
+    /** Describes the error of a codec without a message that may quote a key or a value. */
+    public static String describe(Codec<?> codec, Throwable fault) {
+        if (fault instanceof UnfitValueException || codec.equals(UTF8)) {
+            return String.valueOf(fault.getMessage());
+        }
+        return CheckedJson.kindOf(fault)
+                + (codec instanceof Json<?> json
+                        ? CheckedJson.placeOf(json.json().format(), fault)
+                        : "") + " (the log level DEBUG shows the content)";
+    }
 }

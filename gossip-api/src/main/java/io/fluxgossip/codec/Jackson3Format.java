@@ -3,9 +3,12 @@ package io.fluxgossip.codec;
 import java.lang.reflect.Type;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
@@ -155,6 +158,17 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
                 .filter(BeanPropertyDefinition::couldSerialize)
                 .map(BeanPropertyDefinition::getName)
                 .toList();
+    }
+
+    @Override
+    public List<String> propertiesAt(Throwable failure) {
+        return failure instanceof JacksonException jackson
+                ? jackson.getPath().stream()
+                        .filter(step -> !(step.from() instanceof Map))
+                        .map(JacksonException.Reference::getPropertyName)
+                        .filter(Objects::nonNull)
+                        .toList()
+                : List.of();
     }
 
     @Override

@@ -29,6 +29,9 @@ public interface JsonFormat<T> {
     /** Returns the class that Jackson cannot create from any document, if that is why reading has failed. */
     Optional<Class<?>> unreadableClassOf(RuntimeException failure);
 
+    /** Returns the path of properties at which Jackson has failed, without the keys of maps, which are content. */
+    List<String> propertiesAt(Throwable failure);
+
     /** Returns the bytes that other versions of Jackson or of this library write for a key; they may equal ours. */
     List<byte[]> otherEncodingsOf(Object key);
 

@@ -1,9 +1,9 @@
 package io.fluxgossip.codec;
 
+import io.fluxgossip.model.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ public record JsonTree(TokenStreamFactory syntax) {
             case VALUE_STRING -> in.getString();
             case VALUE_NUMBER_INT -> in.getBigIntegerValue();
             case VALUE_NUMBER_FLOAT -> in.getNumberValueExact();
-            case VALUE_EMBEDDED_OBJECT -> ByteBuffer.wrap(in.getBinaryValue());
+            case VALUE_EMBEDDED_OBJECT -> Bytes.wrap(in.getBinaryValue());
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
             default -> JsonToken.VALUE_NULL;
         };
@@ -88,8 +88,8 @@ public record JsonTree(TokenStreamFactory syntax) {
             write(number, out);
         } else if (tree instanceof String text) {
             out.writeString(text);
-        } else if (tree instanceof ByteBuffer binary) {
-            out.writeBinary(binary.array());
+        } else if (tree instanceof Bytes binary) {
+            out.writeBinary(binary.toArray());
         } else if (tree instanceof Boolean flag) {
             out.writeBoolean(flag);
         } else {

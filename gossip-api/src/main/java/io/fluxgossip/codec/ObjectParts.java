@@ -51,8 +51,8 @@ final class ObjectParts {
     /**
      * Returns an object and its parts, the nearest first.
      *
-     * @param maxParts the size of the encoded object. Each part that is written takes a byte, which bounds the search in objects
-     *     that have cycles, or refer to much that is not written
+     * @param maxParts the size of the encoded object. Each part that is written takes a byte, which bounds the search
+     *     in objects that have cycles, or refer to much that is not written
      */
     static List<Part> of(Object root, int maxParts) {
         List<Part> parts = new ArrayList<>(List.of(new Part(null, root)));

@@ -9,11 +9,13 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.fixtures.SteppedScheduler;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.node.topic.LocalTopic;
+import io.fluxgossip.testing.SimulatedCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +67,35 @@ class CodecFailureTest {
                 AssertionError::new,
                 () -> new NoClassDefFoundError("com/acme/Flag"),
                 StackOverflowError::new);
+    }
+
+    /** Has a map, whose keys are content too. */
+    record Session(Map<String, Device> devices) {}
+
+    /** Has a number where the stored value has a text. */
+    record Device(long token) {}
+
+    @Test
+    void errorNamesTopicTypePropertyAndKindButNoContent() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
+                LogLines log = new LogLines()) {
+
+            cluster.node("n1")
+                    .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()))
+                    .put("secret-key", "{\"devices\":{\"secret-device\":{\"token\":\"secret-token\"}}}")
+                    .block();
+            cluster.advance(LIMIT);
+            Topic<String, Session> sessions =
+                    cluster.node("n2").topic(TopicSpec.of("sessions", Codec.utf8(), Codec.json(Session.class)));
+            cluster.advance(LIMIT);
+
+            assertThatThrownBy(() -> sessions.get("secret-key"))
+                    .hasMessageContainingAll("'sessions'", "Session", "'devices.token'", "InvalidFormatException")
+                    .hasMessageNotContaining("secret");
+            assertThat(log.warnings() + " " + cluster.node("n2").currentHealth().reasons())
+                    .contains("devices.token")
+                    .doesNotContain("secret");
+        }
     }
 
     @ParameterizedTest

@@ -103,7 +103,7 @@ class FaultyCallbacksTest {
 
             assertThatThrownBy(() -> topic.put("k", "").block(ofSeconds(10)))
                     .isInstanceOf(CodecException.class)
-                    .hasMessageContaining("the codec returned null");
+                    .hasRootCauseMessage("the codec returned null");
             assertThat(topic.get("k")).isEqualTo("v");
         }
     }

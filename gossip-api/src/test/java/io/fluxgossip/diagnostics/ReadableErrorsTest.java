@@ -65,10 +65,11 @@ class ReadableErrorsTest {
     }
 
     @Test
-    void anImportNamesTheEntryThatCannotBeEncoded() {
+    void anImportNamesTheCauseButNotTheEntryThatCannotBeEncoded() {
         assertThat(failureOfImport(SPEC, "half a pair: \uD800"))
                 .isInstanceOf(CodecException.class)
-                .hasMessageContaining("article-500");
+                .hasMessageContaining("surrogate pair")
+                .hasMessageNotContaining("article-500");
     }
 
     private static Health withAFullDisk(int nodes) {

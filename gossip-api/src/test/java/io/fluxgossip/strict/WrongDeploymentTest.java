@@ -132,7 +132,7 @@ class WrongDeploymentTest {
         node.topic(TopicSpec.of("t", Codec.json(UUID.class), Codec.utf8()));
 
         assertThat(becomesReady(node)).isFalse();
-        assertThat(reasonsOf(node)).contains("the key of entry", "Deploy a version that can read the values");
+        assertThat(reasonsOf(node)).contains("the key of an entry", "Deploy a version that can read the values");
     }
 
     @Test

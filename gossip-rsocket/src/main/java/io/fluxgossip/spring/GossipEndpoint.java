@@ -151,23 +151,18 @@ final class GossipEndpoint {
                                                 holder ->
                                                         holder.receipt().name().toLowerCase(Locale.ROOT))),
                                 List.of())))
-                .onErrorResume(CodecException.class, failure -> Mono.just(unreadable(failure, isValueShown)))
+                .onErrorResume(CodecException.class, failure -> Mono.just(unreadable(failure)))
                 .defaultIfEmpty(new KeyState(false, null, null, Map.of(), whyAbsent()));
     }
 
     /** The codec's own message may quote the value. */
-    private static KeyState unreadable(CodecException failure, boolean isValueShown) {
-        String cause = isValueShown
-                ? String.valueOf(failure.getMessage())
-                : Objects.requireNonNullElse(failure.getCause(), failure)
-                        .getClass()
-                        .getName();
+    private static KeyState unreadable(CodecException failure) {
         return new KeyState(
                 true,
                 null,
                 null,
                 Map.of(),
-                List.of("this node holds the key, but its value cannot be decoded: " + cause));
+                List.of("this node holds the key, but its value cannot be decoded: " + failure.getMessage()));
     }
 
     /** This node has not received the key or cannot decode it, so only its own state can be the reason. */

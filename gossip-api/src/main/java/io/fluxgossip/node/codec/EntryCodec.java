@@ -1,6 +1,7 @@
 package io.fluxgossip.node.codec;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.access.Access;
 import io.fluxgossip.access.SpecParts;
@@ -31,6 +32,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.util.Logger;
+import reactor.util.Loggers;
 
 /**
  * Encodes and decodes the keys and values of one topic with the codecs of its spec. Those are code of the application,
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * methods that skip an unreadable entry, so that a single entry does not end them.
  */
 public final class EntryCodec<K, V> {
+
+    private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     private final String topic;
     private final SpecParts<K, V> parts;
@@ -110,8 +115,8 @@ public final class EntryCodec<K, V> {
 
     /**
      * Encodes a key. Keys are compared as bytes, so the sets and maps of a JSON key are sorted, and it has the
-     * bytes of another version of Jackson if the topic has a value under it. Of several values, the last in the order of
-     * bytes is the key's, as in views.
+     * bytes of another version of Jackson if the topic has a value under it. Of several values, the last in the order
+     * of bytes is the key's, as in views.
      */
     public Bytes encodeKey(K key) {
         Bytes bytes = encode("key", parts.keys(), key);
@@ -177,7 +182,7 @@ public final class EntryCodec<K, V> {
         return encode("value", parts.values(), value);
     }
 
-    /** Encodes a value. The key is used only in the message of an error. */
+    /** Encodes a value. The key is used only in the log. */
     public Bytes encodeValue(Bytes key, V value) {
         return encode("value", parts.values(), value, key);
     }
@@ -205,9 +210,10 @@ public final class EntryCodec<K, V> {
                     ? json.json().encodeValue(object)
                     : Objects.requireNonNull(codec.encode(object), "the codec returned null");
         } catch (Throwable fault) {
+            LOG.debug("a {} of topic '{}' cannot be encoded for the key '{}'", role, topic, String.valueOf(key), fault);
             throw new CodecException(
-                    "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec
-                            + (key == null ? "" : " for entry '" + key + "'") + "; nothing was written: " + fault,
+                    "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec + "; nothing was written: "
+                            + Codecs.describe(codec, fault),
                     fault);
         }
     }
@@ -324,9 +330,11 @@ public final class EntryCodec<K, V> {
         } catch (Throwable fault) {
             failures.incrementAndGet();
             onFailure.run();
+            LOG.debug("the {} of entry '{}' in topic '{}' cannot be decoded", role, key, topic, fault);
             throw new CodecException(
-                    "the " + role + " of entry '" + key + "' in topic '" + topic + "', " + bytes.size()
-                            + " bytes, cannot be decoded by " + codec + "; the entry stays as it is: " + fault,
+                    "the " + role + " of an entry in topic '" + topic + "', " + bytes.size()
+                            + " bytes, cannot be decoded by " + codec + "; the entry stays as it is: "
+                            + Codecs.describe(codec, fault),
                     fault);
         }
     }

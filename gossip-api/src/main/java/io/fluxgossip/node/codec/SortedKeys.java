@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the JSON keys of a topic that have sets or maps. A new key has them sorted, so that equal keys have equal bytes.
- * A key that is stored in another order, as by a tool or in an older store file, keeps its bytes. Only a codec can tell a
- * set from a list, so the stored keys are decoded when a key is not found: all of them the first time, and afterwards
- * those that have changed. Safe for any thread.
+ * Encodes the JSON keys of a topic that have sets or maps. A new key has them sorted, so that equal keys have equal
+ * bytes. A key that is stored in another order, as by a tool or in an older store file, keeps its bytes. Only a codec
+ * can tell a set from a list, so the stored keys are decoded when a key is not found: all of them the first time, and
+ * afterwards those that have changed. Safe for any thread.
  */
 final class SortedKeys<K> {
 
