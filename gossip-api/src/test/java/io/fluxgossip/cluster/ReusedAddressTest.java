@@ -57,9 +57,9 @@ class ReusedAddressTest {
 
     @ParameterizedTest
     @ValueSource(ints = {30, 300})
-    void knownNameMerges(int secondsLater) {
+    void knownNameStaysApart(int secondsLater) {
         assertThat(membersAfterReuse(secondsLater, "n2", Seeds.fixed(staging.address())))
-                .containsExactly("n2", "staging-1");
+                .isEmpty();
     }
 
     @Test
@@ -83,8 +83,8 @@ class ReusedAddressTest {
     }
 
     @Test
-    void loneNodeThatIsItsOwnSeedIsFound() {
-        assertThat(membersAfterReuse(30, "new", Seeds.fixed(reused))).containsExactly("new");
+    void loneNodeThatIsItsOwnSeedStaysApart() {
+        assertThat(membersAfterReuse(30, "new", Seeds.fixed(reused))).isEmpty();
     }
 
     @Test

@@ -23,8 +23,8 @@ import java.util.zip.CRC32;
  * Keeps two clusters with the same name apart when a node of one gets the address of a crashed member of the other.
  *
  * <p>A node goes on dialling a member that it has lost, since that may only be cut off. While it dials any member, its
- * hello has a <i>search</i>: checksums of the dialled addresses, of the names and runs of its members, and of its
- * seeds. The node at such an address refuses the connection, unless it has a known name, shares a member with the
+ * hello has a <i>search</i>: checksums of the dialled addresses, of the runs of its members, and of its
+ * seeds. The node at such an address refuses the connection, unless it is a known run, shares a member with the
  * caller, has a seed in common with the caller that is down, or has neither members nor seeds. A member at the address
  * of a seed is never sought. Safe from any thread.
  *
@@ -81,7 +81,7 @@ public final class ForeignClusterGuard {
                         .limit(listed));
         List<Integer> checksums = Stream.of(
                         sought.stream().map(member -> ofAddress(member.address())),
-                        known.flatMap(id -> Stream.of(ofName(id), ofRun(id))),
+                        known.map(ForeignClusterGuard::ofRun),
                         seeds.resolvedSeeds()
                                 .limit(isOrdinary ? FEW_LISTED : MAX_LISTED)
                                 .map(seed -> ofSeed(seed, dialer.ownAddress())))
@@ -100,8 +100,8 @@ public final class ForeignClusterGuard {
             search.add(encoded.getInt());
         }
         boolean isStranger = search.contains(ofAddress(ownAddress.toString()))
-                && !search.contains(ofName(self))
-                && (members.presentCount() > 0 || (hasSeeds && seeds.mayHaveOthers()))
+                && !search.contains(ofRun(self))
+                && (members.presentCount() > 0 || hasSeeds)
                 && members.all().stream().noneMatch(member -> search.contains(ofRun(member.id())))
                 && seeds.resolvedSeedsThatAreDown()
                         .filter(seed -> !seed.equals(ownAddress))
@@ -128,10 +128,6 @@ public final class ForeignClusterGuard {
         return address.host().startsWith("127.")
                 || address.host().equals("::1")
                 || address.host().equals("localhost");
-    }
-
-    private static int ofName(NodeId id) {
-        return checksum("name " + id.name());
     }
 
     private static int ofRun(NodeId id) {
