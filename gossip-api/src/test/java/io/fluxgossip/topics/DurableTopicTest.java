@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
+import io.fluxgossip.CounterTopic;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
 import io.fluxgossip.Held;
@@ -74,6 +75,59 @@ class DurableTopicTest {
     }
 
     @Test
+    void completedWriteSurvivesAKillAtOnce() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        cluster.advance(Duration.ofSeconds(15));
+        topic.put("a", "1").block();
+        crash("n1", "n2", "n3");
+
+        assertThat(restart("n1", SPEC).snapshot()).isEqualTo(Map.of("a", "1"));
+    }
+
+    @Test
+    void confirmedDeleteSurvivesAKillOfEachMember() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        put(topic, "token", "valid");
+        cluster.advance(Duration.ofSeconds(15));
+        cluster.runUntil(topic.remove("token")
+                .flatMap(version -> topic.whenHeldBy(version, Ack.all(), Duration.ofSeconds(5)))
+                .toFuture()::isDone);
+        crash("n1", "n2", "n3");
+
+        assertThat(List.of("n3", "n2", "n1"))
+                .allMatch(name -> restart(name, SPEC).snapshot().isEmpty());
+    }
+
+    @Test
+    void holderThatNoConfirmationWaitsForSyncsEachSecond() {
+        Topic<String, String> topic = cluster.topics(SPEC).get(0);
+        cluster.advance(Duration.ofSeconds(15));
+        int before = storage.records("n2");
+        for (int i = 0; i < 300; i++) {
+            topic.put("k" + i, "v").block();
+            cluster.advance(Duration.ofMillis(10));
+        }
+
+        assertThat(storage.records("n2") - before).isBetween(3, 5);
+    }
+
+    @Test
+    void fullDiskCountsNoAddAndStillAcceptsDeletes() {
+        CounterTopic<String> orders = cluster.node("n1")
+                .topic(TopicSpec.counter("orders", Codec.utf8()).durable());
+        Topic<String, String> topic = cluster.node("n1").topic(SPEC);
+        topic.put("a", "1").block();
+        cluster.advance(Duration.ofSeconds(15));
+        storage.full("n1", true);
+
+        assertThatThrownBy(orders.add("today", 1).retry(3)::block).isInstanceOf(StorageException.class);
+        assertThat(orders.get("today")).isZero();
+        topic.remove("a").block();
+        crash("n1");
+        assertThat(restart("n1", SPEC).snapshot()).isEmpty();
+    }
+
+    @Test
     void restartedNodeLoadsJournalAndReceivesMissedWrites() {
         Topic<String, String> topic = cluster.topics(SPEC).get(0);
         for (int i = 0; i < 1_000; i++) {
@@ -107,7 +161,7 @@ class DurableTopicTest {
     @Test
     void laggingJournalSlowsWritesDown() {
         storage.latency("n1", Duration.ofSeconds(5), cluster.scheduler());
-        List<Topic<String, String>> topics = cluster.topics(SPEC);
+        List<Topic<String, String>> topics = cluster.topics(SPEC.durable(Fsync.every(Duration.ofSeconds(1))));
         cluster.advance(Duration.ofSeconds(30));
         put(topics.get(0), "a", "1");
         cluster.advance(Duration.ofSeconds(3));
@@ -120,12 +174,6 @@ class DurableTopicTest {
         assertThat(topics.get(1).get("c")).isEqualTo("3");
         cluster.advance(Duration.ofSeconds(20));
         assertThat(written).hasSize(1);
-        storage.full("n1", true);
-        topics.get(0).put("d", "4").subscribe(written::add);
-        cluster.advance(Duration.ofSeconds(30));
-        topics.get(0).put("e", "5").subscribe(written::add);
-        cluster.advance(Duration.ofSeconds(1));
-        assertThat(written).hasSize(3);
     }
 
     @Test
@@ -147,7 +195,7 @@ class DurableTopicTest {
     }
 
     @Test
-    void fullDiskIsReportedWhileReplicationContinues() {
+    void fullDiskRefusesOwnWritesWhileReplicationContinues() {
         TopicSpec<String, String> safe = SPEC.durable(Fsync.eachWrite());
         List<Topic<String, String>> topics = cluster.topics(safe);
         put(topics.get(0), "a", "1");
@@ -157,7 +205,10 @@ class DurableTopicTest {
         topics.get(0).put("b", "2").subscribe(null, failures::add);
         cluster.advance(Duration.ofSeconds(1));
         assertThat(failures).hasSize(1).first().isInstanceOf(StorageException.class);
-        assertThat(topics.get(1).get("b")).isEqualTo("2");
+        assertThat(topics).allMatch(topic -> !topic.containsKey("b"));
+        put(topics.get(1), "b", "2");
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(topics.get(0).get("b")).isEqualTo("2");
         assertThat(cluster.node("n1").currentHealth().reasons().toString()).contains("storage");
         storage.full("n1", false);
         cluster.advance(Duration.ofSeconds(10));

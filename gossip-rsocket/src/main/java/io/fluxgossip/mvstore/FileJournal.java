@@ -91,6 +91,7 @@ final class FileJournal implements Journal {
             group.forEach(append -> append.sink.error(failure));
             return;
         }
+        measureRoom();
         group.forEach(append -> append.sink.success(append.bytes));
     }
 

@@ -48,6 +48,17 @@ class FileLockTest {
     }
 
     @Test
+    void readingTheFileKeepsOtherProcessesOut(@TempDir Path directory) throws IOException, InterruptedException {
+        Storage.Journal journal = open(directory);
+
+        Files.copy(directory.resolve("web-0.mv"), directory.resolve("backup"));
+
+        assertThat(isLocked(directory.resolve("web-0.mv.lock"))).isTrue();
+        journal.close().block(LIMIT);
+        assertThat(isLocked(directory.resolve("web-0.mv.lock"))).isFalse();
+    }
+
+    @Test
     void noCallByAnyPathReleasesTheLock(@TempDir Path root) throws IOException, InterruptedException {
         Path directory = Files.createDirectory(root.resolve("store"));
         Path file = directory.resolve("web-0.mv");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FileSizeTest implements RecordingFiles.Listener {
 
     private static final TopicSpec<String, byte[]> SPEC =
-            TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable();
+            TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable(Fsync.every(Duration.ofSeconds(1)));
 
     private final SplittableRandom random = new SplittableRandom(1);
     private long volume = Long.MAX_VALUE;
@@ -95,6 +95,19 @@ class FileSizeTest implements RecordingFiles.Listener {
         }
 
         assertThat(largest).isLessThan(3L * topicCount * keys * (bytes + 30) + (3 << 20));
+    }
+
+    @Test
+    void fileFitsTheRecommendedVolumeIfEachWriteIsSynced() {
+        try (SimulatedCluster cluster = start()) {
+            Topic<String, byte[]> topic = cluster.node("n1").topic(SPEC.durable());
+            for (int i = 0; i < 8_000; i++) {
+                put(topic, i % 2_000, 1_000);
+                cluster.advance(Duration.ofMillis(10));
+            }
+        }
+
+        assertThat(largest).isLessThan(4L * 2_000 * 1_030 + 10_000_000);
     }
 
     @Test

@@ -32,8 +32,8 @@ import reactor.util.Loggers;
  * <p><b>Batches.</b> Updates are not queued. A {@link JournalCursor} knows what the journal lacks, and creates the next
  * <i>piece</i> from the replica when the previous one is stored. Each piece becomes one record. A <i>batch</i> is a
  * series of pieces up to one that is marked as the last, after which the journal lacks nothing. At most one batch
- * begins in each {@link Fsync#interval}. With {@link Fsync#eachWrite} a batch begins at once if a caller or a confirmation
- * waits for it, and otherwise at the next full second, so that all topics share one sync.
+ * begins in each {@link Fsync#interval}. With {@link Fsync#eachWrite} a batch begins at once if a caller or a
+ * confirmation waits for it, and otherwise at the next full second, so that all topics share one sync.
  *
  * <p><b>Generations.</b> Superseded entries make the journal grow, until the {@link RewritePolicy} calls for a
  * <i>rewrite</i>. A second cursor then copies all entries under the next <i>generation</i> number, alternating with
@@ -42,8 +42,8 @@ import reactor.util.Loggers;
  * next batch of changes.
  *
  * <p><b>Failures.</b> After a failed append it is unknown what was stored. The waiting callers fail, new writes
- * are refused unless they make room, and after 5 s all entries are written as a new generation. A failed deletion is repeated. A
- * storage that hangs counts as failing until it answers.
+ * are refused unless they make room, and after 5 s all entries are written as a new generation. A failed rewrite or
+ * deletion is repeated. A storage that hangs counts as failing until it answers.
  */
 public final class JournalWriter {
 
@@ -166,6 +166,12 @@ public final class JournalWriter {
     /** The failure of the storage, until the next batch is stored; null otherwise. */
     private @Nullable Throwable failure;
 
+    /** The failure of the last rewrite, until a copy is stored; null otherwise. */
+    private @Nullable Throwable copyFailure;
+
+    /** The time at which a failed rewrite is repeated. */
+    private long nextCopyMillis;
+
     /** The last answer of {@link Storage.Journal#hasRoom}. */
     private boolean hasRoom = true;
 
@@ -266,11 +272,14 @@ public final class JournalWriter {
         }
     }
 
-    /** Throws while the storage fails or is full. A write that was applied and failed would count again at its retry. */
+    /**
+     * Throws while the storage fails or is full. A write that was applied and failed would count again at its retry.
+     */
     public void requireWorking() {
         assert loop.isWithin();
-        String problem = failure != null ? StorageException.reasonOf(failure) : "no space is left on the disk";
-        if (failure != null || !checkRoom()) {
+        Throwable cause = failure == null ? copyFailure : failure;
+        if (cause != null || !checkRoom()) {
+            String problem = cause == null ? "no space is left on the disk" : StorageException.reasonOf(cause);
             throw new StorageException(
                     "nothing was written, since topic '" + topic + "' cannot be stored on this node: " + problem);
         }
@@ -402,7 +411,13 @@ public final class JournalWriter {
 
     /** A rewrite begins only after a record, so an idle topic appends an empty one for that too. */
     private boolean isIdleRecordDue() {
-        return (loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0) || policy.isDue(loop.now());
+        return (loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0) || isRewriteDue();
+    }
+
+    private boolean isRewriteDue() {
+        return copyFailure == null
+                ? policy.isDue(loop.now())
+                : copy instanceof Copy.None && loop.now() >= nextCopyMillis;
     }
 
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
@@ -447,7 +462,7 @@ public final class JournalWriter {
                             generation.hasWholeBatch |= piece.last();
                             resume(onStored);
                         }),
-                        error -> loop.background().submit(() -> resume(() -> startOver(error))));
+                        error -> loop.background().submit(() -> resume(() -> onNotStored(generation, error))));
     }
 
     private void recordAppendTime(long nanos) {
@@ -510,7 +525,7 @@ public final class JournalWriter {
         } else {
             policy.returnLoan();
         }
-        if (policy.isDue(loop.now())) {
+        if (isRewriteDue()) {
             policy.returnLoan();
             otherBytes = journalBytes();
             copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
@@ -532,6 +547,7 @@ public final class JournalWriter {
     private void replaceOlderGenerations(Generation complete) {
         policy.onCopyStored(complete.bytes, complete.equals(changes) ? 0 : changes.bytes);
         copy = new Copy.None();
+        copyFailure = null;
         if (mayDelete) {
             otherBytes = complete.equals(changes) ? 0 : complete.bytes;
             deleteBefore(complete);
@@ -573,8 +589,28 @@ public final class JournalWriter {
 
     private void reportHealth() {
         if (phase != Phase.FINISHED) {
-            storageHealthListener.accept(failure == null && hasRoom && undeletedBefore == null && mayDelete);
+            storageHealthListener.accept(
+                    failure == null && copyFailure == null && hasRoom && undeletedBefore == null && mayDelete);
         }
+    }
+
+    /** If all changes are on the disk, a failed copy has lost nothing, and deletes can still be stored. */
+    private void onNotStored(Generation generation, Throwable cause) {
+        if (generation.equals(changes) || !fsync.isEachWrite() || !isBatchEnded) {
+            startOver(cause);
+            return;
+        }
+        copy = new Copy.None();
+        copyFailure = cause;
+        nextCopyMillis = loop.now() + RETRY_MILLIS;
+        LOG.warn(
+                "{}: a new copy of topic '{}' cannot be stored, so it accepts only deletes until an attempt in {} ms succeeds: {}",
+                loop.id().name(),
+                topic,
+                RETRY_MILLIS,
+                StorageException.reasonOf(cause));
+        reportHealth();
+        writeIfDue();
     }
 
     /** Handles a failed append: after a pause, a new cursor writes all entries again. */

@@ -1,0 +1,164 @@
+package io.fluxgossip.mvstore;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.model.StorageException;
+import io.fluxgossip.rsocket.RSocketGossip;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node finds in its directory after a change of its name, and after damage. */
+class RestartsTest {
+
+    private static final Duration LIMIT = ofSeconds(20);
+    private static final TopicSpec<String, String> FLAGS =
+            TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
+    private static final Map<String, String> STORED =
+            IntStream.range(0, 2_000).boxed().collect(Collectors.toMap(i -> "flag-" + i, i -> "on"));
+
+    private final Path directory;
+
+    RestartsTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    private RSocketGossip node(String name) {
+        return RSocketGossip.cluster("shop").name(name).storage(MvStorage.in(directory));
+    }
+
+    private void store(String name) {
+        try (GossipNode node = node(name).startNow(LIMIT)) {
+            node.topic(FLAGS).putAll(STORED).block(LIMIT);
+        }
+    }
+
+    private static Map<String, String> storedBy(RSocketGossip settings) {
+        try (GossipNode node = settings.startNow(LIMIT)) {
+            return node.topic(FLAGS).snapshot();
+        }
+    }
+
+    /** Flips a bit in each block but the two headers. */
+    private void damage(String name) throws IOException {
+        Path file = directory.resolve(name + ".mv");
+        byte[] content = Files.readAllBytes(file);
+        for (int at = 8_192 + 300; at < content.length; at += 512) {
+            content[at] ^= 1;
+        }
+        Files.write(file, content);
+    }
+
+    @Test
+    void nodeWithANewNameTakesOverTheStoreOfItsCluster() {
+        store("old-host");
+
+        assertThat(storedBy(node("new-host"))).isEqualTo(STORED);
+        assertThat(storedBy(RSocketGossip.cluster("shop").storage(MvStorage.in(directory))))
+                .isEqualTo(STORED);
+        assertThat(storedBy(RSocketGossip.cluster("other").storage(MvStorage.in(directory))))
+                .isEmpty();
+    }
+
+    @Test
+    void noStoreIsTakenOverWhileANodeRunsInTheDirectory() {
+        try (GossipNode running = node("running").startNow(LIMIT)) {
+            running.topic(FLAGS).put("own", "on").block(LIMIT);
+            store("stopped");
+
+            assertThat(storedBy(node("new"))).isEmpty();
+        }
+    }
+
+    @Test
+    void formerUserIsRefusedWhileItsStoreIsTakenOver() {
+        store("old-host");
+        try (GossipNode successor = node("new-host").startNow(LIMIT)) {
+            assertThatThrownBy(() -> node("old-host").startNow(LIMIT))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("is in use");
+            assertThat(successor.topic(FLAGS).snapshot()).isEqualTo(STORED);
+        }
+    }
+
+    @Test
+    void damagedStoreKeepsALoneNodeUnreadyUntilTheLossIsAccepted() throws IOException {
+        store("shop-0");
+        damage("shop-0");
+        Path mark = Recovery.lossMarkOf(directory.resolve("shop-0.mv"));
+
+        for (int start = 0; start < 2; start++) {
+            try (GossipNode node = node("shop-0").startNow(LIMIT)) {
+                Topic<String, String> flags = node.topic(FLAGS);
+                Await.until(
+                        "the way out",
+                        () -> node.currentHealth().reasons().toString().contains("delete " + mark));
+                assertThat(flags.ready().toFuture()).isNotDone();
+                assertThat(node.currentHealth().state()).isNotEqualTo(Health.State.UP);
+            }
+        }
+        Files.delete(mark);
+
+        try (GossipNode node = node("shop-0").startNow(LIMIT)) {
+            node.topic(FLAGS).ready().block(LIMIT);
+        }
+    }
+
+    @Test
+    void memberRefillsADamagedStoreForGood(@TempDir Path otherDirectory) throws IOException {
+        RSocketGossip intact = node("shop-1").storage(MvStorage.in(otherDirectory));
+        store("shop-0");
+        damage("shop-0");
+        try (GossipNode member = intact.startNow(LIMIT)) {
+            member.topic(FLAGS).putAll(STORED).block(LIMIT);
+            try (GossipNode node =
+                    node("shop-0").seeds(Seeds.fixed(member.address())).startNow(LIMIT)) {
+                node.topic(FLAGS).ready().block(LIMIT);
+                Await.until(
+                        "the end of the mark",
+                        () -> Files.notExists(Recovery.lossMarkOf(directory.resolve("shop-0.mv"))));
+            }
+        }
+
+        try (GossipNode node = node("shop-0").startNow(LIMIT)) {
+            node.topic(FLAGS).ready().block(LIMIT);
+            assertThat(node.topic(FLAGS).snapshot()).isEqualTo(STORED);
+        }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no POSIX permissions")
+    void onlyTheOwnerCanReadTheFilesAlsoAfterARecovery() throws IOException {
+        store("shop-0");
+        Files.setPosixFilePermissions(directory.resolve("shop-0.mv"), PosixFilePermissions.fromString("rw-r--r--"));
+        damage("shop-0");
+        storedBy(node("new-host"));
+
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files)
+                    .hasSizeGreaterThan(2)
+                    .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                            .as("%s", file)
+                            .isEqualTo("rw-------"));
+        }
+    }
+}
