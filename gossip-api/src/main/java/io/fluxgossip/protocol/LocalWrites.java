@@ -53,7 +53,9 @@ final class LocalWrites {
     private Update store(OpenTopic topic, PendingWrite write) {
         topic.fullTopicPolicy().checkWrite(write);
         Update update = topic.replica().write(write, clock.next(context.wallMillis()), context.leaseMillis());
-        topic.onLocalWrite(update);
+        if (write.purpose() != PendingWrite.Purpose.CLEANUP) {
+            topic.onLocalWrite(update);
+        }
         return update;
     }
 

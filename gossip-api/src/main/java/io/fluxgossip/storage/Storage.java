@@ -9,9 +9,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Stores the durable topics of nodes. Applications pass {@code MvStorage}, or {@code MemoryStorage} in tests, and do not
- * implement it. An implementation keeps records in their order; it decides nothing about the protocol, and blocks on
- * threads of its own only.
+ * Stores the durable topics of nodes. Applications pass {@code MvStorage}, or {@code MemoryStorage} in tests, and do
+ * not implement it. An implementation keeps records in their order; it decides nothing about the protocol, and blocks
+ * on threads of its own only.
  */
 public interface Storage {
 
@@ -50,8 +50,8 @@ public interface Storage {
         }
 
         /**
-         * Returns how records were lost, at this start or an earlier one, and how an operator accepts that; empty if none
-         * were, or {@link #markRefilled} has been called since.
+         * Returns how records were lost, at this start or an earlier one, and how an operator accepts that; empty if
+         * none were, or {@link #markRefilled} has been called since.
          */
         default Optional<String> loss() {
             return Optional.empty();

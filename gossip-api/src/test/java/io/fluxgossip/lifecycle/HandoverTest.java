@@ -252,7 +252,7 @@ class HandoverTest {
             assertThatThrownBy(left::join)
                     .cause()
                     .isInstanceOf(NotHandedOverException.class)
-                    .hasMessageContaining("have failed");
+                    .hasMessageContainingAll("[t]", "n2 has failed", "n3 has failed");
         }
     }
 
@@ -296,14 +296,17 @@ class HandoverTest {
     }
 
     @Test
-    void leaveWithoutATimeLimitEndsAfter15Seconds() {
+    void leaveWithoutATimeLimitUses15SecondsForItsLastWriteAndThenFails() {
         try (SimulatedCluster cluster = threeNodes()) {
             topicsWithKeys(cluster, 10);
             cluster.partition("n1");
             cluster.node("n1").topic(SPEC).put("last", "v").subscribe();
             CompletableFuture<?> left = cluster.node("n1").leave().toFuture();
-            assertThat(cluster.runUntil(left::isDone)).isLessThan(Duration.ofSeconds(17));
-            assertThat(left).isCompleted();
+            assertThat(cluster.runUntil(left::isDone)).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(17));
+            assertThatThrownBy(left::join)
+                    .cause()
+                    .isInstanceOf(NotHandedOverException.class)
+                    .hasMessageContainingAll("[t]", "n2 has not answered", "n3 has not answered");
         }
     }
 

@@ -123,11 +123,11 @@ class LastCopyTest {
     }
 
     @Test
-    void suspectedHolderIsNotAwaitedForItsOwnWritesAndDeletes() {
+    void suspectedHolderIsNotAwaitedForItsOwnDeletes() {
         cluster.node("n1").topic(ORDERS);
         held.put("17", "paid").then(held.put("18", "open")).block();
         cluster.advance(ofSeconds(15));
-        held.remove("18").block();
+        held.remove("17").then(held.remove("18")).block();
         cluster.advance(ofSeconds(1));
         cluster.crash("n3");
         runUntilHolderIsSuspected();
@@ -342,7 +342,7 @@ class LastCopyTest {
             assertThat(left).isCompleted();
             assertThat(held.get("17")).isEqualTo("paid");
         } else {
-            assertThatThrownBy(left::join).hasMessageEndingWith("n3 has not answered");
+            assertThatThrownBy(left::join).hasMessageContainingAll("n3 has not answered", "n2 has failed");
         }
     }
 

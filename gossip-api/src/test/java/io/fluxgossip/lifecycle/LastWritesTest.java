@@ -72,7 +72,7 @@ class LastWritesTest {
     }
 
     @Test
-    void plainSyncAcceptsWritesUntilTheLimitAlsoBesideAnIdleAsyncTopic() {
+    void plainSyncAcceptsWritesUntilTheLastFifthAlsoBesideAnIdleAsyncTopic() {
         try (SimulatedCluster cluster = withFullN3(SteadyWrites.SPEC, 2)) {
             cluster.topics(SPEC.mode(Mode.async(ofMinutes(1))));
             new SteadyWrites(cluster, SteadyWrites.SPEC).start(cluster.node("n1"), ofMillis(20));
@@ -80,7 +80,7 @@ class LastWritesTest {
             cluster.advance(ofSeconds(5));
 
             cluster.node("n1").leave().subscribe();
-            cluster.advance(ofMillis(4_900));
+            cluster.advance(ofMillis(3_900));
 
             assertThat(topic.put("late", new byte[1]).toFuture()).isCompleted();
         }

@@ -88,7 +88,7 @@ class StartAndStopLogTest {
                 .forEach(topic -> topic.leave().subscribe());
         cluster.advance(pause);
         cluster.crash("n3");
-        cluster.advance(ofSeconds(10));
+        cluster.advance(ofSeconds(90)); // It no longer counts as restarting.
     }
 
     @ParameterizedTest
@@ -115,10 +115,10 @@ class StartAndStopLogTest {
     @Test
     void removalsOfTheApplicationCauseAWarningAndAnEmptyTopicHasNoLastCopy() {
         writeOnAllNodes();
-        loseTheOtherHolders(ofSeconds(5));
         siblings.get(0).put("own", "value").then(siblings.get(0).remove("own")).block();
         IntStream.range(0, KEYS)
                 .forEach(key -> siblings.get(0).remove("k" + key).block());
+        loseTheOtherHolders(ofSeconds(5));
         leave("n1", ofSeconds(20));
 
         assertThat(lines("'siblings'"))

@@ -220,7 +220,7 @@ public final class LeavingStorm implements LongConsumer {
                     .keys()
                     .containsAll(mayWrite(name, spec.name()) ? lasting(keys) : keys);
             if (!mayWrite(name, spec.name())) {
-                // "The leave() of a member that may only read can wait for entries that no member accepts from it."
+                // A reader's "leave() waits until they have them from a writer, or until its time limit."
                 return others.stream().filter(lacks).toList();
             }
             List<String> keepers = others.stream()

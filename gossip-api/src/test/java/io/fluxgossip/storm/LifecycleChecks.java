@@ -9,6 +9,7 @@ import io.fluxgossip.Held;
 import io.fluxgossip.Put;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
+import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,8 +84,13 @@ final class LifecycleChecks {
     /** The last time at which each node was seen active. */
     private final IdentityHashMap<NodeRun, Duration> lastActive = new IdentityHashMap<>();
 
+    /** The nodes that each node has had among its members. */
+    private final Map<NodeRun, Set<NodeRun>> everMet = new IdentityHashMap<>();
+
+    /** The number of calls and crashes that have ended each node. */
+    private final Map<NodeRun, Integer> endings = new IdentityHashMap<>();
+
     private boolean faulty;
-    private int crashes;
 
     /** A write of a key that is never written again. */
     record Written(NodeRun by, String key, Version version, Duration at) {}
@@ -122,6 +129,11 @@ final class LifecycleChecks {
     /** Fails if a guarantee was violated. */
     void verify() {
         instances.stream().filter(NodeRun::isActive).forEach(there -> lastActive.put(there, cluster.time()));
+        for (NodeRun self : instances.stream().filter(NodeRun::isActive).toList()) {
+            instances.stream()
+                    .filter(other -> !other.equals(self) && other.isActive() && isMemberAt(self, other))
+                    .forEach(everMet.computeIfAbsent(self, first -> new LinkedHashSet<>())::add);
+        }
         spreading.removeIf(write -> {
             return !write.by().isActive() || (hasSpread(write.since()) && spread.add(write.key()));
         });
@@ -187,7 +199,7 @@ final class LifecycleChecks {
 
     void crashed(String name) {
         closed.remove(name);
-        crashes++;
+        instances.stream().filter(run -> run.name().equals(name)).forEach(this::ending);
         quietSince = cluster.time();
     }
 
@@ -397,43 +409,78 @@ final class LifecycleChecks {
         }
     }
 
+    /** Checks {@code leave()} and {@code close()}. */
     Mono<Void> left(NodeRun self, Mono<Void> leave) {
         return Mono.defer(() -> {
             Duration begun = cluster.time();
-            return leave.doOnSuccess(done -> check(
+            return withoutLoss(self, leave)
+                    .doOnSuccess(done -> check(
                             faulty || cluster.time().minus(begun).compareTo(LEAVE) < 0,
                             () -> self + " took " + cluster.time().minus(begun) + " to leave"))
-                    .doOnError(failure -> reportViolation("leave() failed with " + failure));
+                    .doOnError(failure ->
+                            check(failure instanceof NotHandedOverException, () -> "leave() failed with " + failure));
         });
     }
 
+    /** Checks {@code leave(Duration)}. */
     Mono<Void> handedOver(NodeRun self, Mono<Void> leave) {
         return Mono.defer(() -> {
             Set<String> held = self.permanentKeys();
-            int crashesBefore = crashes;
-            List<String> members = self.node().currentMembers().stream()
-                    .map(member -> member.id().toString())
-                    .toList();
             List<NodeRun> met = instances.stream()
-                    .filter(other -> other.hasJoined()
-                            && members.contains(other.node().id().toString()))
+                    .filter(other -> other.hasJoined() && isMemberAt(self, other))
                     .toList();
-            return leave.doOnSuccess(done -> {
-                List<NodeRun> left = met.stream().filter(NodeRun::isActive).toList();
-                Set<String> lost = new TreeSet<>(held);
-                writes.stream().filter(write -> write.by().equals(self)).forEach(write -> lost.add(write.key()));
-                instances.stream()
-                        .filter(other -> !other.equals(self) && !other.node().isDisposed())
-                        .forEach(other -> lost.removeAll(other.permanentKeys()));
-                check(
-                        left.isEmpty() || crashes != crashesBefore || lost.isEmpty(),
-                        () -> self + " has left, and " + lost + " with it; there are " + left);
-                check(
-                        !isSettled()
-                                || left.stream()
-                                        .allMatch(other -> missing(other, held).isEmpty()),
-                        () -> self + " has left, and not all others hold what it held");
-            });
+            return withoutLoss(self, leave)
+                    .doOnSuccess(done -> check(
+                            !isSettled()
+                                    || met.stream()
+                                            .filter(NodeRun::isActive)
+                                            .allMatch(other ->
+                                                    missing(other, held).isEmpty()),
+                            () -> self + " has left, and not all others hold what it held"));
         });
+    }
+
+    private static boolean isMemberAt(NodeRun self, NodeRun other) {
+        return self.node().currentMembers().stream()
+                .anyMatch(member -> member.id().equals(other.node().id()));
+    }
+
+    /**
+     * Records a call, a cancellation or a crash that ends a node. If it is not the only one, it may cut a leave short.
+     */
+    void ending(NodeRun self) {
+        endings.merge(self, 1, Integer::sum);
+    }
+
+    /**
+     * Checks that a successful leave has passed each key on, if a node is running that has ever been a member of the
+     * leaving one. A durable topic keeps its keys. A node that ends meanwhile may have received the key.
+     */
+    private Mono<Void> withoutLoss(NodeRun self, Mono<Void> leave) {
+        ending(self);
+        if (self.node().isDisposed()) {
+            return leave;
+        }
+        Set<String> held = self.permanentKeys();
+        List<NodeRun> ended =
+                instances.stream().filter(other -> other.node().isDisposed()).toList();
+        return leave.doOnSuccess(done -> {
+                    List<NodeRun> staying = everMet.getOrDefault(self, Set.of()).stream()
+                            .filter(NodeRun::hasJoined)
+                            .toList();
+                    Set<String> lost = new TreeSet<>(held);
+                    writes.stream().filter(write -> write.by().equals(self)).forEach(write -> lost.add(write.key()));
+                    instances.stream()
+                            .filter(other -> !other.equals(self) && !ended.contains(other))
+                            .forEach(other -> lost.removeAll(other.permanentKeys()));
+
+                    check(
+                            lost.isEmpty()
+                                    || staying.isEmpty()
+                                    || self.isDurable()
+                                    || endings.getOrDefault(self, 0) > 1,
+                            () -> self + " has left, and " + lost + " with it; there are " + staying);
+                })
+                .doOnCancel(() -> ending(self));
     }
 }

@@ -282,8 +282,11 @@ public final class ProgressStorm implements LongConsumer {
         private void crashDuringTransfer(GossipNode writer) {
             cluster.bandwidth(writer.id().name(), 5_000_000);
             overwriteSharedKeys(writer);
-            Topic<String, byte[]> fetching =
-                    add("new" + faults.size(), 0, UnaryOperator.identity()).topic(spec);
+            GossipNode added = add("new" + faults.size(), 0, UnaryOperator.identity());
+            Topic<String, byte[]> fetching = added.topic(spec);
+            if (has(Circumstance.TWO_INTERVALS)) {
+                TwoIntervals.BOTH.forEach(added::topic);
+            }
             cluster.runUntil(() -> fetching.size() > 0);
             cluster.crash(writer.id().name());
         }
@@ -378,8 +381,8 @@ public final class ProgressStorm implements LongConsumer {
             boolean isReconnecting = isReconnecting();
             expectEnd(Mono.whenDelayError(leavers.stream().map(how).toList()), LEAVE.plus(ofSuspicion()));
             leavers.forEach(leaver -> owed.putAll(writes.completedOn(leaver)));
-            // "A suspected or reconnecting holder may get the entries from another holder", and a lost dial takes 10 s
-            // to time out.
+            // "A holder that is suspected or not connected may get them from another holder later", and a lost dial
+            // takes 10 s to time out.
             if (hasLostMessages() || isReconnecting) {
                 assertThat(allBut(leavers))
                         .as("%s", this)

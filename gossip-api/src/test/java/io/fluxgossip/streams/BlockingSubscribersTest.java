@@ -159,7 +159,7 @@ class BlockingSubscribersTest {
         Topic<String, String> closing = node.topic(TopicSpec.of("closing", Codec.utf8(), Codec.utf8()));
         closing.put("k", "v").block(LIMIT);
         for (int i = 0; i < 3; i++) {
-            Stream.of(topic.ready(), closing.leave(), node.onDispose())
+            Stream.of(topic.ready(), closing.leave().onErrorComplete(), node.onDispose())
                     .forEach(signal -> signal.subscribe(null, null, block));
         }
 

@@ -129,7 +129,7 @@ class CompleteStreamsTest {
             cluster.partition("n1");
             CompletableFuture<?> waiting = barrier.apply(topics.get(0)).toFuture();
             cluster.advance(ofSeconds(1));
-            cluster.node("n1").close();
+            cluster.node("n1").dispose();
             cluster.advance(ofSeconds(1));
             CompletableFuture<?> afterNode = barrier.apply(topics.get(0)).toFuture();
             CompletableFuture<?> afterTopic = barrier.apply(topics.get(2)).toFuture();
@@ -222,8 +222,8 @@ class CompleteStreamsTest {
             List<CompletableFuture<?>> calls = new ArrayList<>();
             Stream.of(0, 2)
                     .forEach(index -> calls.add(call.apply(topics.get(index)).toFuture()));
-            cluster.node("n1").close();
-            cluster.node("n2").close();
+            cluster.node("n1").dispose();
+            cluster.node("n2").dispose();
             topics.subList(2, 4)
                     .forEach(topic -> topic.leave().onErrorComplete().subscribe());
             cluster.advance(ofSeconds(30));

@@ -18,7 +18,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideOutsideOfPackages(
-                    "io.fluxgossip.model",
+                    "io.fluxgossip.model..",
                     "io.fluxgossip.protocol..",
                     "io.fluxgossip.simulation",
                     "io.fluxgossip.simulator",

@@ -148,7 +148,9 @@ public final class HealthMonitor {
         return storageFaultEndMillis.isEmpty();
     }
 
-    /** Sets why a topic does not become ready by itself, for the next check, and logs it; null if nothing prevents that. */
+    /**
+     * Sets why a topic does not become ready by itself, for the next check, and logs it; null if nothing prevents that.
+     */
     public void setObstacle(String topic, @Nullable String obstacle) {
         assert loop.isWithin();
         if (obstacle == null) {

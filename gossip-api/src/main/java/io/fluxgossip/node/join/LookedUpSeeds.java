@@ -27,6 +27,9 @@ import reactor.util.context.Context;
  */
 public record LookedUpSeeds(String name, Mono<List<Address>> lookUp) implements Seeds {
 
+    /** The result of {@link Seeds#none()}, which a node recognizes by its identity. */
+    public static final Seeds NONE = Flux::empty;
+
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
     /**

@@ -66,8 +66,8 @@ public record Goal(String topic, long lateAfterMillis, boolean reportsEachChange
     }
 
     /**
-     * The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress, unless the
-     * last copy of a topic that matters is at stake.
+     * The members hold one topic, or all for null. It is also late after {@code idleMillis} without progress, unless
+     * the last copy of a topic that matters is at stake.
      */
     public static Goal handover(@Nullable String topic, long idleMillis, Predicate<String> matters) {
         HandoverTerms terms = new HandoverTerms(topic, idleMillis, matters, /* stopsWrites= */ true);

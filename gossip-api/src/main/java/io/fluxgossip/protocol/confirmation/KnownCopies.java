@@ -38,7 +38,9 @@ final class KnownCopies {
         }
     }
 
-    /** A process that has ended was also sent the pushes before its last message. One that is silent may not get them. */
+    /**
+     * A process that has ended was also sent the pushes before its last message. One that is silent may not get them.
+     */
     boolean hasReceivedAll(NodeId member, OpenTopic topic) {
         long lastWriteMillis = topic.lastWrites().lastMillisBesides(member);
         long comparedMillis = Math.max(

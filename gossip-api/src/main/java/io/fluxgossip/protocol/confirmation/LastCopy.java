@@ -39,8 +39,8 @@ record LastCopy(OpenTopic topic, OutboundCatchUp catchUp, QuorumMembers members)
     }
 
     /**
-     * A suspected writer is not awaited for its own deletes and events, unless another holder may need them. One that is alive has
-     * to confirm, since it may have restarted or reopened the topic.
+     * A suspected writer is not awaited for its own deletes and events, unless another holder may need them. One that
+     * is alive has to confirm, since it may have restarted or reopened the topic.
      */
     private boolean isLeftTo(NodeId writer, List<NodeId> unconfirmed) {
         return unconfirmed.contains(writer)

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a {@link Handover} would lose something by ending now. A topic is <i>at stake</i> if its last copy is
  * in the memory of this node, and a member that could take it is silent, full or restarting.
  *
- * <p>A node that no member answers is usually the end of its cluster. It has something at stake only if the holders have
- * missed writes, or the caller has chosen a time to wait for them.
+ * <p>A node that no member answers is usually the end of its cluster. It has something at stake only if the holders
+ * have missed writes, or the caller has chosen a time to wait for them.
  */
 record Stakes(
         CoreContext context, QuorumMembers members, ConnectionPool links, KnownCopies copies, HandoverTerms terms) {

@@ -15,16 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param lease lifetime; null without one
  * @param condition for the entry that this node holds of the key, or for null if it holds none; null if the write has
  *     no condition
- * @param freesRoom whether the write allows others to be removed, so that it needs no room
- * @param keepsLease whether the value keeps the lifetime of the one that it replaces, whatever {@code lease} says
  */
 public record PendingWrite(
         Bytes key,
         @Nullable Bytes value,
         @Nullable Lease lease,
         @Nullable Predicate<@Nullable Entry> condition,
-        boolean freesRoom,
-        boolean keepsLease) {
+        Purpose purpose) {
+
+    /** What a write is for, if that changes how it is applied. */
+    public enum Purpose {
+        PLAIN,
+        /** The value keeps the lifetime of the one that it replaces, whatever {@code lease} says. */
+        EDIT,
+        /** The value marks others as removed, so it needs no room. */
+        REMOVAL,
+        /** The value takes the place of others, so it needs no room, and nothing is lost without it. */
+        CLEANUP
+    }
 
     public PendingWrite {
         Objects.requireNonNull(key, "key");
@@ -37,7 +45,7 @@ public record PendingWrite(
 
     public PendingWrite(
             Bytes key, @Nullable Bytes value, @Nullable Lease lease, @Nullable Predicate<@Nullable Entry> condition) {
-        this(key, value, lease, condition, false, false);
+        this(key, value, lease, condition, Purpose.PLAIN);
     }
 
     /** Returns the bytes of key and value together. */
@@ -47,12 +55,12 @@ public record PendingWrite(
 
     /** Returns whether the limits on the size of the topic apply to this write. */
     public boolean needsRoom() {
-        return value != null && !freesRoom;
+        return value != null && purpose != Purpose.REMOVAL && purpose != Purpose.CLEANUP;
     }
 
     /** Returns a write whose value expires when the value that it replaces would have. */
     public static PendingWrite thatKeepsLease(Bytes key, Bytes value, Predicate<@Nullable Entry> condition) {
-        return new PendingWrite(key, value, null, condition, false, true);
+        return new PendingWrite(key, value, null, condition, Purpose.EDIT);
     }
 
     /**
@@ -63,13 +71,14 @@ public record PendingWrite(
      * @param nowMillis the time of the clock for lifetimes
      */
     public Entry entryAfter(@Nullable Entry replaced, long timestamp, NodeId origin, int seenMillis, long nowMillis) {
-        Lease remaining =
-                keepsLease && replaced != null ? replaced.toldAt(nowMillis).lease() : lease;
+        Lease remaining = purpose == Purpose.EDIT && replaced != null
+                ? replaced.toldAt(nowMillis).lease()
+                : lease;
         Bytes sharedKey = replaced == null ? key : replaced.key(); // equals() is fastest for the same object
         return new Entry(sharedKey, value, timestamp, origin, remaining, seenMillis).heldAt(nowMillis);
     }
 
-    public static PendingWrite thatFreesRoom(Bytes key, Bytes value) {
-        return new PendingWrite(key, value, null, null, true, false);
+    public static PendingWrite ofCleanup(Bytes key, Bytes value) {
+        return new PendingWrite(key, value, null, null, Purpose.CLEANUP);
     }
 }

@@ -31,6 +31,8 @@ final class Instance {
     /** Whether the node has left among reachable members, and before its time limit. */
     boolean hasLeftInOrder;
 
+    boolean hasFailedToLeave;
+
     /** Whether the node has declared a member failed. */
     boolean hasSeenFailure;
 

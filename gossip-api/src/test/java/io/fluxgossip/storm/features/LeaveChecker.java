@@ -88,7 +88,10 @@ final class LeaveChecker implements Checker {
                 + world.roundTrips(24)
                 + 2L * keys / 4_096 * (world.roundTrips(1) + 2L * world.plan.localLatency());
         world.check(mayWait || world.now() - since < limit, "leave: is late", () -> leaver + " began at " + since);
-        if (writes != null && !mayWait) {
+        // The members accept no write of a reader.
+        if (writes != null
+                && !leaver.hasFailedToLeave
+                && FeedChecker.accessOf(leaver.name, world.plan) != Access.READ) {
             world.check(
                     receivers.stream()
                             .anyMatch(member ->
@@ -100,14 +103,14 @@ final class LeaveChecker implements Checker {
     }
 
     private boolean mayWait(Instance leaver, long since) {
-        // "Those members have room for the entries".
+        // Holders get the entries "if they have room for them".
         boolean lacksRoom = !world.checkers.stream().allMatch(Checker::hasEveryMemberRoom)
                 || world.members().stream()
                         .anyMatch(member -> (world.plan.has(Feature.LIMITS) || world.plan.has(Feature.BUDGETS))
                                 && member.hasLackedRoom());
-        // "The leave() of a member that may only read can wait for entries that no member accepts from it."
+        // A reader's "leave() waits until they have them from a writer, or until its time limit."
         boolean isReader = FeedChecker.accessOf(leaver.name, world.plan) == Access.READ;
-        // "With eachWrite(), a member acknowledges a write only when it is on that member's disk." After a fault it
+        // "With durable(), a member acknowledges a write only when it is on that member's disk." After a fault it
         // "tries to store again every 5 s". "A node that is closing also stops waiting for the disk after these 30 s."
         boolean waitsForDisk = world.plan.has(Feature.DURABLE)
                 && Stream.concat(Stream.of(leaver), world.members().stream())

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Checks <i>rooms</i>: topics that up to four members open, close and switch. Each write has a key of its own. */
@@ -127,7 +128,15 @@ final class RoomChecker implements Checker {
         List<Holder> successors = holdersOf(holder.topic.name()).stream()
                 .filter(other -> other.isReady)
                 .toList();
-        holder.topic.leave().subscribe(null, closed -> {}, () -> {
+        // It fails "if it takes values that no other member holds, while a member that could take them is silent".
+        Consumer<Throwable> onFailure = failure -> {
+            holder.isClosed = true;
+            world.check(
+                    Math.max(world.disturbedAt, world.crashedAt) >= 0 || world.plan.has(Feature.BUDGETS),
+                    "rooms: a leave fails without a fault",
+                    () -> holder + ": " + failure);
+        };
+        holder.topic.leave().subscribe(null, onFailure, () -> {
             holder.isClosed = true;
             if (holder.instance.isUp() && !holder.instance.isLeaving) {
                 successors.forEach(other -> expect(other, keys, since, "closed without handover"));

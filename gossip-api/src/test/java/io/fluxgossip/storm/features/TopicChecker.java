@@ -9,7 +9,6 @@ import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.Fsync;
 import io.fluxgossip.model.GossipException;
 import io.fluxgossip.model.Mode;
-import io.fluxgossip.model.StorageException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;
 import java.util.ArrayList;
@@ -305,7 +304,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         });
     }
 
-    /** "When the call completes, the holders of each topic hold all entries of the leaving node." */
+    /** "After leave(Duration), the holders of each topic hold all entries of the leaving node". */
     @Override
     public final void handedOver(Instance leaver, Instance member, long since) {
         if (openedAt.getOrDefault(member, Long.MAX_VALUE) < since) {
@@ -333,8 +332,8 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 },
                 error -> {
                     world.log(name + ": " + write + " fails: " + error.getMessage());
-                    // "With eachWrite() writes fail with a StorageException, but are applied and replicated."
-                    write.isRefused = !(error instanceof StorageException) && writer.isUp();
+                    // "Only a write during which the disk fails is applied although it fails, and its error says so."
+                    write.isRefused = !String.valueOf(error.getMessage()).contains("was applied") && writer.isUp();
                     boolean hasLimits = plan.has(Feature.LIMITS) || plan.has(Feature.BUDGETS);
                     boolean isExpected =
                             error instanceof WriteRefusedException ? hasLimits : error instanceof GossipException;
@@ -343,7 +342,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     /**
-     * Checks the claim that a member holds a write. "With eachWrite(), a member acknowledges a write only when it is on
+     * Checks the claim that a member holds a write. "With durable(), a member acknowledges a write only when it is on
      * that member's disk."
      */
     final void confirmed(Instance member, Write write, String kind) {
@@ -453,7 +452,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
             }
         }
         for (Write write : writes) {
-            // A crash loses "the writes of the last interval, by default a second; up to two intervals if the disk is
+            // A crash loses "the writes of the last interval; up to two intervals if the disk is
             // slow". After a full disk the node "tries to store again every 5 s".
             write.isOnDisk = write.isOnDisk
                     || (plan.has(Feature.DURABLE)

@@ -409,22 +409,26 @@ final class World implements AutoCloseable {
         checkers.forEach(checker -> checker.beforeLeave(instance));
         long since = now();
         instance.isLeaving = true;
-        instance.node.onDispose().subscribe(null, null, () -> {
+        Runnable onEnd = () -> {
             instance.hasLeftInOrder =
                     !instance.hasCrashed && disturbedAt < since - SPREAD && now() - since < LeaveChecker.LIMIT;
             checkers.forEach(checker -> checker.left(instance, since));
-        });
+        };
+        Consumer<Throwable> onFailure = notHandedOver -> {
+            instance.hasFailedToLeave = true;
+            onEnd.run();
+        };
         if (!reportsFailure) {
-            instance.node.leave().subscribe();
+            instance.node.leave().subscribe(null, onFailure, onEnd);
             return;
         }
-        // "A suspected or reconnecting holder may get the entries from another holder. So may one without a connection,
-        // in a large cluster". Users cannot see which members are connected, unless maxLinks suffices for all.
-        // RoomChecker covers large clusters.
+        // "A holder that is suspected or not connected may get them from another holder later." Users cannot see which
+        // members are connected, unless maxLinks suffices for all. RoomChecker covers large clusters.
         List<Instance> others = members().stream()
                 .filter(other -> instance.hasListed(other, since - TICK) && plan.members() - 1 <= plan.maxLinks())
                 .toList();
-        instance.node.leave(ofSeconds(15)).subscribe(null, notHandedOver -> {}, () -> {
+        instance.node.leave(ofSeconds(15)).subscribe(null, onFailure, () -> {
+            onEnd.run();
             if (disturbedAt < since - SPREAD && !instance.hasCrashed) {
                 others.stream()
                         .filter(other -> other.isUp() && !other.isLeaving)
@@ -526,8 +530,10 @@ final class World implements AutoCloseable {
         latest.keySet().forEach(number -> setDisk(number, Disk.SOUND));
         instances().forEach(instance -> setClock(instance, 0));
         advanceUntil(() -> instances().stream().noneMatch(one -> one.isLeaving || isPaused(one)), 200_000);
+        // Without a cluster, a node "begins a cluster only if a seed is up", so all have to start.
+        boolean lacksCluster = members().stream().allMatch(Instance::isJoining);
         for (int number = 1; number <= plan.members(); number++) {
-            if (plan.has(Feature.DURABLE) || members().isEmpty()) {
+            if (plan.has(Feature.DURABLE) || lacksCluster) {
                 perform(new Step(Action.START, number, 0, 0));
             }
         }

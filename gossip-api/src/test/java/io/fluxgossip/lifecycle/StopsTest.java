@@ -1,0 +1,207 @@
+package io.fluxgossip.lifecycle;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Health;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.Seeds;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.NoNetwork;
+import io.fluxgossip.model.Address;
+import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NotHandedOverException;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/** A stop that succeeds has lost no completed write, and one that has nothing to lose is quick. */
+class StopsTest {
+
+    private static final TopicSpec<String, String> ORDERS = TopicSpec.of("orders", Codec.utf8(), Codec.utf8());
+
+    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    static Stream<Mode> modes() {
+        return Stream.of(Mode.sync(), Mode.async(ofMinutes(1)));
+    }
+
+    private static void write(Topic<String, String> topic, int keys) {
+        for (int i = 0; i < keys; i++) {
+            topic.put("order-" + i, "paid").block();
+        }
+    }
+
+    private Duration timeOf(CompletableFuture<?> call) {
+        return cluster.runUntil(call::isDone);
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void closeHandsOverAndIsNoFailureForTheMember(Mode mode) {
+        List<Topic<String, String>> topics = cluster.latency(ofMillis(300)).topics(ORDERS.mode(mode));
+        cluster.advance(ofSeconds(15));
+        cluster.node("n3").close();
+        write(topics.get(0), 5_000);
+
+        cluster.node("n1").close();
+
+        assertThat(topics.get(1).size()).isEqualTo(5_000);
+        cluster.advance(ofMinutes(1));
+        assertThat(cluster.node("n2").currentHealth().state()).isEqualTo(Health.State.UP);
+    }
+
+    @Test
+    void closeThatLosesWritesThrowsAndHasClosedTheNode() {
+        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
+        GossipNode node = cluster.node("n1");
+        cluster.advance(ofSeconds(15));
+        cluster.partition("n1");
+        write(topic, 1);
+
+        assertThatThrownBy(node::close).isInstanceOf(NotHandedOverException.class);
+        assertThat(node.onDispose().toFuture()).isCompleted();
+    }
+
+    @Test
+    void closeEndsAlthoughTheTimersOfTheApplicationNeverFire() {
+        GossipNode node = NodeSpec.of("test", "n")
+                .seeds(Seeds.fixed(new Address("elsewhere", 1)))
+                .timers(VirtualTimeScheduler.create())
+                .start(new NoNetwork())
+                .blockOptional(ofSeconds(20))
+                .orElseThrow();
+        node.topic(ORDERS).put("17", "paid").block(ofSeconds(20));
+
+        node.close();
+
+        assertThat(node.onDispose().toFuture()).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaveOutlastsAnOutageOfTwelveSeconds(boolean isOfTopic) {
+        List<Topic<String, String>> topics = cluster.topics(ORDERS);
+        CompletableFuture<Void> left = leaveDuringAnOutage(topics.get(0), isOfTopic);
+        cluster.advance(ofSeconds(12));
+        cluster.heal();
+        timeOf(left);
+        cluster.advance(ofSeconds(10));
+
+        assertThat(left).isCompleted();
+        assertThat(topics.get(1).size()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaveDuringALongerOutageFailsAndNamesTopicAndMembers(boolean isOfTopic) {
+        CompletableFuture<Void> left =
+                leaveDuringAnOutage(cluster.topics(ORDERS).get(0), isOfTopic);
+
+        assertThat(timeOf(left)).isBetween(ofSeconds(15), ofSeconds(17));
+        assertThatThrownBy(left::join)
+                .cause()
+                .isInstanceOf(NotHandedOverException.class)
+                .hasMessageContainingAll("orders", "n2", "n3");
+    }
+
+    private CompletableFuture<Void> leaveDuringAnOutage(Topic<String, String> topic, boolean isOfTopic) {
+        cluster.advance(ofSeconds(15));
+        cluster.partition("n1");
+        write(topic, 100);
+        return (isOfTopic ? topic.leave() : cluster.node("n1").leave()).toFuture();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 4, 7})
+    void onlyHolderHandsOverToOneThatIsRestarting(int secondsAfterTheCrash) {
+        cluster.node("n2").topic(ORDERS);
+        write(cluster.node("n1").topic(ORDERS), 100);
+        cluster.advance(ofSeconds(30));
+        cluster.crash("n1");
+        cluster.advance(ofSeconds(secondsAfterTheCrash));
+
+        CompletableFuture<Void> left = cluster.node("n2").leave().toFuture();
+        cluster.advance(ofSeconds(8 - secondsAfterTheCrash));
+        Topic<String, String> restarted = cluster.restart("n1").topic(ORDERS);
+        timeOf(left);
+
+        assertThat(left).isCompleted();
+        assertThat(restarted.size()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void survivorOfACrashWaitsOnlyForWritesThatTheOthersHaveMissed(boolean writesAgain) {
+        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
+        write(topic, 100);
+        cluster.advance(ofSeconds(30));
+        cluster.crash("n2");
+        cluster.crash("n3");
+        cluster.advance(ofSeconds(30));
+        write(topic, writesAgain ? 1 : 0);
+
+        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+
+        assertThat(timeOf(left).toSeconds()).isEqualTo(writesAgain ? 15 : 0);
+        assertThat(left.isCompletedExceptionally()).isEqualTo(writesAgain);
+    }
+
+    @Test
+    void lastNodeOfAnOrderlyStopLeavesAtOnce() {
+        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
+        cluster.advance(ofSeconds(15));
+        cluster.node("n2").close();
+        cluster.node("n3").close();
+        cluster.advance(ofSeconds(5));
+        write(topic, 100);
+
+        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+
+        assertThat(timeOf(left)).isLessThan(ofSeconds(1));
+        assertThat(left).isCompleted();
+    }
+
+    @Test
+    @Tag("slow")
+    void leaveWithManyBusyKeysAtADistanceRaisesNoFalseAlarm() {
+        int keys = 99_000;
+        List<Topic<String, String>> topics = cluster.latency(ofMillis(300)).topics(ORDERS);
+        write(topics.get(0), keys);
+        cluster.advance(ofSeconds(20));
+        for (Topic<String, String> topic : topics) {
+            Flux.interval(ofMillis(5), cluster.scheduler())
+                    .flatMap(tick ->
+                            topic.put("order-" + tick * 7_919 % keys, "changed").onErrorResume(closed -> Mono.empty()))
+                    .subscribe();
+        }
+        cluster.advance(ofSeconds(5));
+
+        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        timeOf(left);
+
+        assertThat(left).isCompleted();
+    }
+}
