@@ -41,9 +41,9 @@ spec:
               value: 0.0.0.0:7400
             - name: FLUXGOSSIP_SEEDSDNS
               value: shop-gossip:7400
-            # A pod that sees no other one never takes itself for the first.
-            - name: FLUXGOSSIP_EXPECTEDMEMBERS
-              value: "2"
+            # kubectl create secret generic shop --from-literal=GOSSIP_KEY=$(openssl rand -base64 32)
+            - name: FLUXGOSSIP_KEYS
+              valueFrom: {secretKeyRef: {name: shop, key: GOSSIP_KEY}}
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5

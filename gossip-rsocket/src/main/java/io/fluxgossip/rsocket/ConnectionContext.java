@@ -41,7 +41,7 @@ final class ConnectionContext {
     }
 
     HelloHandshake newHelloHandshake(PayloadCodec codec, Connection socket) {
-        return new HelloHandshake(host, ownHello, codec, encryption, spec.secret(), socket);
+        return new HelloHandshake(host, ownHello, codec, encryption, spec, socket);
     }
 
     FrameFilter newFrameFilter(FrameFilter.Peer peer) {

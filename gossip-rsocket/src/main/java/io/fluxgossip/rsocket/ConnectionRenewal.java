@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Replaces the connections that use outdated TLS credentials, one by one, before a deadline.
+ * Replaces the connections that use outdated TLS credentials or cluster keys, one by one, before a deadline.
  *
  * <p>To replace a connection, this class only dials the same peer again. Both nodes then keep the newer connection, and
  * close the older one when its data is written. That can fail, so there are four passes over the remaining connections,

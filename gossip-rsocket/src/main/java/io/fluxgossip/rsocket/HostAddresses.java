@@ -90,8 +90,8 @@ final class HostAddresses {
     }
 
     /**
-     * What a failed attempt says about the nodes behind a host name, least first. A name of several nodes counts as this
-     * node, or as closed, only if no member can be hidden behind a silent address.
+     * What a failed attempt says about the nodes behind a host name, least first. A name of several nodes counts as
+     * this node, or as closed, only if no member can be hidden behind a silent address.
      */
     private enum Outcome {
         /** An address of another family than the first one, to which this machine often has no route. */

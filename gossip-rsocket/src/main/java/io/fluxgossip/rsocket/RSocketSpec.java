@@ -18,9 +18,11 @@ import java.util.Optional;
  * @param keepAliveTimeout time after which a silent connection is closed; 3 s or more. At least twice {@code keepAlive}
  *     is used
  * @param connectTimeout time limit for connecting, including the first messages
- * @param tls encryption and certificates; none if empty
- * @param secret cluster keys, of which each member must have one; without them any node can join
+ * @param tls certificates; none if empty
+ * @param secret cluster keys, of which each member must have one; none if empty
  * @param bounds resource limits for each peer
+ * @param isInsecure see {@link #insecure}
+ * @param isEncryptionOptional see {@link #optionalEncryption}
  */
 public record RSocketSpec(
         Address bind,
@@ -31,7 +33,9 @@ public record RSocketSpec(
         Duration connectTimeout,
         Optional<Tls> tls,
         Optional<Keyring> secret,
-        Bounds bounds) {
+        Bounds bounds,
+        boolean isInsecure,
+        boolean isEncryptionOptional) {
 
     /** The shortest keep-alive interval, also in the setup frame of a peer. */
     static final int MIN_KEEP_ALIVE_MILLIS = 100;
@@ -53,7 +57,9 @@ public record RSocketSpec(
             Duration.ofSeconds(10),
             Optional.empty(),
             Optional.empty(),
-            Bounds.DEFAULT);
+            Bounds.DEFAULT,
+            false,
+            false);
 
     public RSocketSpec {
         keepAlive = capped(keepAlive);
@@ -97,11 +103,18 @@ public record RSocketSpec(
                 newConnectTimeout,
                 tls,
                 secret,
-                bounds);
+                bounds,
+                isInsecure,
+                isEncryptionOptional);
     }
 
     /** Returns a copy with these security settings, and with the same addresses, size and times. */
-    private RSocketSpec withSecuritySettings(Optional<Tls> newTls, Optional<Keyring> newSecret, Bounds newBounds) {
+    private RSocketSpec withSecuritySettings(
+            Optional<Tls> newTls,
+            Optional<Keyring> newSecret,
+            Bounds newBounds,
+            boolean newInsecure,
+            boolean newEncryptionOptional) {
         return new RSocketSpec(
                 bind,
                 advertised,
@@ -111,7 +124,9 @@ public record RSocketSpec(
                 connectTimeout,
                 newTls,
                 newSecret,
-                newBounds);
+                newBounds,
+                newInsecure,
+                newEncryptionOptional);
     }
 
     /** Returns a copy that listens on this address. */
@@ -146,19 +161,44 @@ public record RSocketSpec(
 
     /** Returns a copy that encrypts all connections, and requires a certificate of both sides. */
     public RSocketSpec tls(Tls settings) {
-        return withSecuritySettings(Optional.of(settings), secret, bounds);
+        return withSecuritySettings(Optional.of(settings), secret, bounds, isInsecure, isEncryptionOptional);
     }
 
     /**
-     * Returns a copy that connects only to nodes that know one of these cluster keys. The keys control who can join;
-     * they do not encrypt.
+     * Returns a copy that encrypts all connections, and connects only to nodes that know one of these cluster keys.
      */
     public RSocketSpec secret(Keyring keys) {
-        return withSecuritySettings(tls, Optional.of(keys), bounds);
+        return withSecuritySettings(tls, Optional.of(keys), bounds, isInsecure, isEncryptionOptional);
+    }
+
+    /**
+     * Returns a copy that may listen beyond loopback although anyone who reaches the port can read and write. A cluster
+     * key is still required of peers, unless encryption is {@linkplain #optionalEncryption optional} too.
+     */
+    public RSocketSpec insecure() {
+        return withSecuritySettings(tls, secret, bounds, true, isEncryptionOptional);
+    }
+
+    /**
+     * Returns a copy that also connects to nodes that do not encrypt, or have no certificate. It is for the first of
+     * the two rollouts in which a running cluster gets a key or certificates.
+     */
+    public RSocketSpec optionalEncryption() {
+        return withSecuritySettings(tls, secret, bounds, isInsecure, true);
+    }
+
+    /** Returns whether connections without TLS may be used. */
+    boolean takesPlain() {
+        return isEncryptionOptional || tls.map(Tls::takesPlain).orElse(secret.isEmpty());
+    }
+
+    /** Returns whether a peer is refused unless it proves a cluster key. */
+    boolean requiresKey() {
+        return secret.isPresent() && !(isInsecure && takesPlain());
     }
 
     /** Returns a copy with another value for one resource limit of peers. */
     public RSocketSpec bound(Bound bound, int value) {
-        return withSecuritySettings(tls, secret, bounds.with(bound, value));
+        return withSecuritySettings(tls, secret, bounds.with(bound, value), isInsecure, isEncryptionOptional);
     }
 }

@@ -1,16 +1,18 @@
 package io.fluxgossip.rsocket;
 
 import io.fluxgossip.model.CannotListenException;
+import io.fluxgossip.rsocket.admission.MutualProof;
 import io.fluxgossip.rsocket.encryption.Encryption;
 import io.fluxgossip.rsocket.encryption.PlainSockets;
 import io.fluxgossip.rsocket.encryption.TlsSockets;
 import io.fluxgossip.transport.Transport;
+import java.net.InetAddress;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * The {@link Transport} for RSocket over TCP. It checks the versions of Netty, loads the TLS credentials if there are
- * any, and binds the port; an {@link RSocketListener} then handles the connections. All sockets of a node run on
+ * The {@link Transport} for RSocket over TCP. It checks the versions of Netty, loads or creates the TLS credentials,
+ * and binds the port; an {@link RSocketListener} then handles the connections. All sockets of a node run on
  * {@linkplain OneEventLoop one event loop}.
  */
 final class RSocketTransport implements Transport {
@@ -28,9 +30,30 @@ final class RSocketTransport implements Transport {
 
     @Override
     public Mono<Listener> listen(Host host) {
-        return startEncryption(host)
-                .flatMap(encryption -> listen(host, encryption))
+        return safeSpec(host)
+                .flatMap(safe -> startEncryption(host).flatMap(encryption -> listen(safe, host, encryption)))
                 .doOnNext(listener -> WarmUp.startOnce());
+    }
+
+    /** Emits the settings to listen with, and fails if they would admit anyone by accident. */
+    private Mono<RSocketSpec> safeSpec(Host host) {
+        return HostAddresses.resolve(spec.bind().host())
+                .onErrorMap(failure -> new CannotListenException(spec.bind(), failure))
+                .map(addresses ->
+                        addresses.stream().allMatch(InetAddress::isLoopbackAddress) ? spec : beyondLoopback(host));
+    }
+
+    private RSocketSpec beyondLoopback(Host host) {
+        if (host.hello(spec.bind()).speaker().isObserver()) {
+            return spec.withBind(RSocketSpec.DEFAULT.bind());
+        }
+        if (spec.takesPlain() && !spec.requiresKey() && !spec.isInsecure()) {
+            throw new IllegalArgumentException("anyone who reaches " + spec.bind()
+                    + " could read and write all topics. Make a key with 'openssl rand -base64 32',"
+                    + " and give it to all nodes (secret, fluxgossip.keys, --secret-file). While nodes without a key still run, "
+                    + HelloHandshake.FIRST_ROLLOUT + " To stay open, set only insecure");
+        }
+        return spec;
     }
 
     /** Emits a listener that binds no port and only opens connections, for diagnosing an address. */
@@ -41,13 +64,16 @@ final class RSocketTransport implements Transport {
     private Mono<Encryption> startEncryption(Host host) {
         return Mono.defer(() -> {
             NettyVersions.check();
-            return spec.tls()
-                    .map(tls -> TlsSockets.start(tls, spec.bounds(), host))
-                    .orElseGet(() -> Mono.just(new PlainSockets()));
+            if (spec.tls().isEmpty() && spec.secret().isEmpty()) {
+                return Mono.just(new PlainSockets());
+            }
+            return Mono.fromRunnable(MutualProof::prepare)
+                    .subscribeOn(OneEventLoop.NEW_THREAD)
+                    .then(TlsSockets.start(spec.tls(), spec.takesPlain(), spec.bounds(), host));
         });
     }
 
-    private Mono<Listener> listen(Host host, Encryption encryption) {
+    private static Mono<Listener> listen(RSocketSpec spec, Host host, Encryption encryption) {
         RSocketListener listener = new RSocketListener(spec, host, encryption);
         return TcpServer.create()
                 .runOn(listener.eventLoop())

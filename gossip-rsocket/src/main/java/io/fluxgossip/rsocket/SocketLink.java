@@ -294,6 +294,10 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
         refusals.expel(reason);
     }
 
+    boolean isKeyWithdrawn() {
+        return helloHandshake.isKeyWithdrawn();
+    }
+
     Connection socket() {
         return socket;
     }

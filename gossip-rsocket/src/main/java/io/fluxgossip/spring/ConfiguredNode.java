@@ -9,7 +9,6 @@ import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.RSocketSpec;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.secret.Keyring;
-import io.fluxgossip.rsocket.tls.Tls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +47,8 @@ record ConfiguredNode(RSocketGossip node) {
                 .node("zone", settings.zone(), NodeSpec::zone)
                 .node("storage", settings.storage(), (spec, in) -> spec.storage(MvStorage.in(Path.of(in))))
                 .socket("bind", settings.bind(), (spec, at) -> spec.withBind(Address.parse(at)))
-                .socket("advertise", settings.advertise(), (spec, at) -> spec.withAdvertised(Address.parse(at)));
+                .socket("advertise", settings.advertise(), (spec, at) -> spec.withAdvertised(Address.parse(at)))
+                .socket("insecure", settings.insecure(), (spec, isOn) -> isOn ? spec.insecure() : spec);
         return begun.guarded(settings.ssl(), bundles, settings.keys()).limited(settings.socket());
     }
 
@@ -57,14 +57,15 @@ record ConfiguredNode(RSocketGossip node) {
     }
 
     private ConfiguredNode guarded(GossipProperties.Ssl ssl, SslBundles bundles, List<String> keys) {
-        ConfiguredNode encrypted = socket("ssl.bundle", ssl.bundle(), (spec, name) -> {
-            Tls tls = BundleCredentials.tls(bundles, name);
-            return spec.tls(ssl.optional() ? tls.optional() : tls);
-        });
-        return keys.isEmpty() ? encrypted : new ConfiguredNode(encrypted.node.secret(keyring(keys)));
+        ConfiguredNode encrypted = socket(
+                        "ssl.bundle", ssl.bundle(), (spec, name) -> spec.tls(BundleCredentials.tls(bundles, name)))
+                .socket("ssl.optional", ssl.optional(), (spec, isOn) -> isOn ? spec.optionalEncryption() : spec);
+        // The error does not contain the refused key, which would then be in the log.
+        return keys.isEmpty()
+                ? encrypted
+                : encrypted.socket("keys", "******", (spec, hidden) -> spec.secret(keyring(keys)));
     }
 
-    /** The error does not contain the refused key, which would then be in the log. */
     private static Keyring keyring(List<String> keys) {
         return Keyring.of(keys.get(0), keys.subList(1, keys.size()).toArray(String[]::new));
     }

@@ -7,14 +7,12 @@ import io.fluxgossip.ReplicatedTopic;
 import io.fluxgossip.TopicSettings;
 import io.fluxgossip.model.CannotListenException;
 import io.fluxgossip.model.StorageException;
-import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.testing.MemoryStorage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -25,6 +23,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -133,10 +133,12 @@ public final class GossipAutoConfiguration {
                         "the cluster must have a name: set this, or spring.application.name");
             }
 
-            Optional<String> keyMistake = MissingKeys.find(settings.keys(), environment);
-            if (keyMistake.isPresent() && settings.strict()) {
+            if (settings.keys().isEmpty()
+                    && Binder.get(environment)
+                            .bind("fluxgossip.keys", Bindable.listOf(String.class))
+                            .isBound()) {
                 throw new InvalidConfigurationPropertyValueException(
-                        "fluxgossip.strict", true, keyMistake.orElseThrow());
+                        "fluxgossip.keys", "", "it is set but empty; set its variable, or remove the property");
             }
             boolean areSeedsOfDns = SeedSettings.areOfDns(settings, environment);
             RSocketGossip node =
@@ -159,9 +161,7 @@ public final class GossipAutoConfiguration {
                 node = customizer.customize(node);
             }
             try {
-                GossipNode started = node.startNow(START);
-                keyMistake.ifPresent(mistake -> report(started, mistake));
-                return started;
+                return node.startNow(START);
             } catch (CannotListenException | StorageException taken) {
                 if (!beans.containsBean(TestContexts.MARK)) {
                     throw taken;
@@ -187,11 +187,6 @@ public final class GossipAutoConfiguration {
             return Objects.requireNonNull((registry == null ? spec : spec.meters(registry))
                     .start(new NoNetwork(Integer.MAX_VALUE))
                     .block(START));
-        }
-
-        private static void report(GossipNode node, String keyMistake) {
-            LOG.warn(keyMistake);
-            ((NodeInternals) node).setRemark(MissingKeys.PROPERTY, keyMistake);
         }
     }
 }

@@ -26,9 +26,10 @@ import org.springframework.util.unit.DataSize;
  * @param joinTimeout Time after which this node begins a new cluster if a seed is up and most seeds show that
  *     none exists: 10 seconds by default.
  * @param tags Key-value pairs that other members see, at most 1 KiB. They are also the metadata for Spring Cloud.
- * @param storage Directory for the files of durable topics. The node needs a name that is the same at each start.
- * @param keys Cluster keys, at least 16 bytes each. This node uses the first and accepts all. Without keys, any node
- *     can join.
+ * @param storage Directory for the files of durable topics.
+ * @param keys Cluster keys, at least 16 bytes each. This node uses the first and accepts all. A key also encrypts.
+ * @param insecure Whether the node may listen beyond loopback although anyone can join. Keys are still required, unless
+ *     ssl.optional is set too.
  * @param discovery Whether this web server is registered with the other members, and theirs are offered to Spring
  *     Cloud.
  * @param features Name of a topic with feature flags, which becomes the default provider of OpenFeature.
@@ -64,6 +65,7 @@ record GossipProperties(
         @DefaultValue Map<String, String> tags,
         @Nullable String storage,
         @DefaultValue List<String> keys,
+        @DefaultValue("false") boolean insecure,
         @DefaultValue("true") boolean discovery,
         @Nullable String features,
         @DefaultValue("false") boolean caches,
@@ -110,9 +112,8 @@ record GossipProperties(
     /**
      * TLS between members.
      *
-     * @param bundle Name of an SSL bundle with the certificate of this node and the trusted authorities. Without it,
-     *     connections are not encrypted.
-     * @param optional Whether peers without TLS are accepted as well, while a running cluster changes to TLS.
+     * @param bundle Name of an SSL bundle with the certificate of this node and the trusted authorities.
+     * @param optional Whether peers that do not encrypt or have no certificate are accepted as well, during a rollout.
      */
     record Ssl(
             @Nullable String bundle, @DefaultValue("false") boolean optional) {}

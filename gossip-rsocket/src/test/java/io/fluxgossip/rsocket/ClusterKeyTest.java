@@ -63,13 +63,17 @@ class ClusterKeyTest {
         assertThat(log.warnings()).isEmpty();
     }
 
-    private void assertRefused(UnaryOperator<RSocketGossip> member, UnaryOperator<RSocketGossip> stranger, String why) {
+    private void assertRefused(
+            UnaryOperator<RSocketGossip> member,
+            UnaryOperator<RSocketGossip> stranger,
+            String why,
+            String whyAtStranger) {
         GossipNode a = cluster.start("a", spec -> member.apply(spec).meters(registry));
         GossipNode b = cluster.start("b", stranger);
         a.topic(SPEC).put("ours", "1").block(Cluster.LIMIT);
         b.topic(SPEC).put("theirs", "1").block(Cluster.LIMIT);
         log.await("connection from", why);
-        log.await("connection to", "refused by the peer", why);
+        log.await("connection to", whyAtStranger);
         assertThat(registry.get(GossipMeter.REFUSED.meterName())
                         .functionCounter()
                         .count())
@@ -84,7 +88,8 @@ class ClusterKeyTest {
         assertRefused(
                 spec -> spec.secret(Keyring.of(OLD)),
                 spec -> spec.secret(Keyring.of(NEW)),
-                "the proof is wrong: it was made with another cluster key");
+                "the proof is wrong: it was made with another cluster key",
+                "refused by the peer: the proof is wrong");
     }
 
     @Test
@@ -92,7 +97,8 @@ class ClusterKeyTest {
         assertRefused(
                 spec -> spec.secret(Keyring.of(OLD)),
                 spec -> spec,
-                "only the side that listens has a cluster key (RSocketSpec.secret)");
+                "it does not use TLS",
+                "this node has neither a cluster key nor a certificate");
     }
 
     @Test
@@ -100,7 +106,8 @@ class ClusterKeyTest {
         assertRefused(
                 spec -> spec,
                 spec -> spec.secret(Keyring.of(OLD)),
-                "only the side that dialled has a cluster key (RSocketSpec.secret)");
+                "this node has neither a cluster key nor a certificate",
+                "it has neither a key nor a certificate");
     }
 
     /** During each step of the rotation, a node joins that has not made that step yet. */
@@ -137,7 +144,7 @@ class ClusterKeyTest {
                 .hasMessageContaining("at least 16 bytes, this one has 6");
     }
 
-    /** Some editors write a byte order mark. Nodes of c2d4ab5 treat the mark as part of the key. */
+    /** Some editors write a byte order mark.  */
     @Test
     void keyWithByteOrderMarkMatchesKeyWithoutIt() {
         String key = "0123456789abcdef";

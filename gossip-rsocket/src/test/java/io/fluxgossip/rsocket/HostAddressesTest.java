@@ -36,7 +36,7 @@ class HostAddressesTest {
         if (to.equals(silent)) {
             return Mono.never();
         }
-        return to.equals(refusing) ? Mono.error(new IOException("refused")) : Mono.just(to);
+        return to.equals(refusing) ? Mono.error(new ConnectException("Connection refused")) : Mono.just(to);
     }
 
     private Mono<InetAddress> tryEach(InetAddress... all) {
@@ -53,9 +53,12 @@ class HostAddressesTest {
     }
 
     @Test
-    void lastFailureIsSignalledIfNoAddressAnswers() {
-        StepVerifier.create(tryEach(refusing)).verifyErrorMessage("refused");
+    void mostTellingFailureIsSignalledIfNoAddressAnswers() {
+        StepVerifier.create(tryEach(refusing)).verifyErrorMessage("Connection refused");
         StepVerifier.withVirtualTime(() -> tryEach(refusing, silent))
+                .thenAwait(SHARE)
+                .verifyError(TimeoutException.class);
+        StepVerifier.withVirtualTime(() -> tryEach(silent, refusing))
                 .thenAwait(SHARE)
                 .verifyError(TimeoutException.class);
     }

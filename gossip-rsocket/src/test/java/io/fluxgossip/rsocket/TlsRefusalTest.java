@@ -110,7 +110,7 @@ class TlsRefusalTest {
     void aNodeWithoutTlsIsRefused() {
         GossipNode intruder = intruder(spec -> spec);
         log.await("connection from", "it does not use TLS, which this node requires");
-        log.await("connection to", "it speaks TLS, and this node does not");
+        log.await("connection to", "it speaks TLS, and this node has neither");
         assertNothingWasReplicated(intruder);
     }
 
@@ -122,8 +122,8 @@ class TlsRefusalTest {
                 .seeds(Seeds.fixed(plain.address().toString()))
                 .tls(authority.tls("d"))
                 .startNow(Cluster.LIMIT));
-        log.await("connection from", "it speaks TLS, and this node does not");
-        log.await("connection to", "it may not use TLS");
+        log.await("connection from", "it speaks TLS, and this node has neither");
+        log.await("connection to", "it has neither a key nor a certificate", "ssl.optional");
         assertThat(caller.currentMembers()).isEmpty();
     }
 

@@ -74,11 +74,8 @@ class GossipPropertiesTest {
                 .run(context -> assertThat(directory.resolve("shop-0.mv")).isNotEmptyFile());
         Applications.nameless()
                 .withPropertyValues("fluxgossip.storage=" + directory)
-                .run(context -> assertThat(context.getStartupFailure())
-                        .rootCause()
-                        .extracting("name", "reason")
-                        .asString()
-                        .contains("fluxgossip.storage", "set fluxgossip.name, and use the same name at each start"));
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(directory).isDirectoryNotContaining("glob:**node-*");
     }
 
     @ParameterizedTest

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
-import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.Cluster;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import reactor.core.publisher.Flux;
 
-/** Mistakes in the settings of an application are reported, and refused if it is strict. */
+/** Mistakes in the settings of an application fail its start, or hold it back. */
 class MistakesTest {
 
     @ParameterizedTest
@@ -35,25 +33,25 @@ class MistakesTest {
                 "$(SHOP_GOSSIP_KEY)",
                 "a key of sixteen bytes,${NEXT_GOSSIP_KEY}"
             })
-    void missingKeyIsReportedByDefaultAndFailsAStrictStart(String keys) {
-        ApplicationContextRunner shop = Applications.shop().withPropertyValues("EMPTY=", "fluxgossip.keys=" + keys);
-
-        try (LogLines log = new LogLines()) {
-            shop.run(context -> assertThat(context.getBean(GossipNode.class)
-                            .health()
-                            .filter(health -> health.reasons().toString().contains("fluxgossip.keys"))
-                            .map(Health::state)
-                            .blockFirst(Applications.LIMIT))
-                    .isEqualTo(Health.State.UP));
-            assertThat(log.count("set its variable")).isOne();
-        }
-        shop.withPropertyValues("fluxgossip.strict=true")
+    void missingKeyFailsTheStart(String keys) {
+        Applications.shop()
+                .withPropertyValues("EMPTY=", "fluxgossip.keys=" + keys)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("set its variable"));
     }
 
     @Test
-    void strictApplicationStartsWithAKeyAndWithoutTheProperty() {
-        ApplicationContextRunner shop = Applications.shop().withPropertyValues("fluxgossip.strict=true");
+    void misspeltKeyFailsAStartBeyondLoopbackUnlessItIsInsecure() {
+        ApplicationContextRunner shop = Applications.shop()
+                .withPropertyValues("fluxgossip.bind=0.0.0.0:0", "fluxgossip.key=a key of sixteen bytes");
+
+        shop.run(context -> assertThat(context).getFailure().hasStackTraceContaining("fluxgossip.keys"));
+        shop.withPropertyValues("fluxgossip.insecure=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void applicationStartsWithAKeyAndWithoutTheProperty() {
+        ApplicationContextRunner shop = Applications.shop();
 
         shop.run(context -> assertThat(context).hasNotFailed());
         shop.withPropertyValues("fluxgossip.keys=a key with ${ in its middle")

@@ -228,13 +228,18 @@ class SslBundleTest {
     @ParameterizedTest
     @CsvSource({"TLSv1.1, ''", "'', TLS_MISSPELT", "TLSv1.3, " + OF_TLS_12, "'', TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
     })
-    void optionsThatAllowNoConnectionAreNamedAndIgnored(String protocols, String ciphers) {
-        try (LogLines log = new LogLines()) {
-            restricted(protocols, ciphers)
-                    .run(context -> assertThat(acceptedBy(context.getBean(GossipNode.class)))
-                            .isEqualTo(OFFERS));
+    void optionsThatAllowNoConnectionFailTheStartAndAreNotReloaded(String protocols, String ciphers) {
+        restricted(protocols, ciphers)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("TLS cannot use"));
 
-            assertThat(log.errors()).singleElement().asString().contains("ignores the options", protocols, ciphers);
+        try (LogLines log = new LogLines()) {
+            restricted("TLSv1.3", AES_256).run(context -> {
+                SslBundle first = context.getBean(SslBundles.class).getBundle("gossip");
+                context.getBean(SslBundleRegistry.class).updateBundle("gossip", withOptions(first, protocols, ciphers));
+
+                log.await("cannot use the new credentials", protocols, ciphers);
+                assertThat(acceptedBy(context.getBean(GossipNode.class))).containsExactly(AES_256);
+            });
         }
     }
 

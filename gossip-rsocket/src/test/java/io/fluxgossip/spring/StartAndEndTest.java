@@ -11,6 +11,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.features.GossipFeatureProvider;
@@ -320,8 +321,9 @@ class StartAndEndTest {
 
     @Test
     @Tag("slow")
-    void firstOfTwoExpectedMembersStartsWithAWarning() {
-        start("fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2");
+    void contextOfATestThatLacksMembersStartsWithAWarning() {
+        startAsTest(
+                "fluxgossip.seeds=127.0.0.1:1", "fluxgossip.expected-members=2", "fluxgossip.wait-until-ready=true");
 
         assertThat(milestones).endsWith(ReadinessState.ACCEPTING_TRAFFIC);
         assertThat(log.countAtAnyLevel("the start waits for the topics [prices]"))
@@ -335,7 +337,7 @@ class StartAndEndTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void writesDoNotKeepAnApplicationWaitingThatLacksMembers(boolean isWriterTheApplication) {
+    void writesDoNotKeepATestWaitingThatLacksMembers(boolean isWriterTheApplication) {
         try (GossipNode first = RSocketGossip.cluster("shop")
                 .seeds(Seeds.fixed("127.0.0.1:1"))
                 .node(node -> node.expectedMembers(3))
@@ -350,7 +352,10 @@ class StartAndEndTest {
                             .subscribe());
             try {
                 assertThat(CompletableFuture.runAsync(
-                                () -> start("fluxgossip.seeds=" + first.address(), "fluxgossip.expected-members=3"),
+                                () -> startAsTest(
+                                        "fluxgossip.seeds=" + first.address(),
+                                        "fluxgossip.expected-members=3",
+                                        "fluxgossip.wait-until-ready=true"),
                                 task -> new Thread(task).start()))
                         .succeedsWithin(Applications.LIMIT);
             } finally {
@@ -358,7 +363,48 @@ class StartAndEndTest {
             }
             assertThat(log.count("starts although its topics are not ready", "2 of 3 expected members"))
                     .isOne();
+            // Their writes have reached no cluster, so a leave would fail.
+            first.dispose();
+            contexts.get(0).getBean(GossipNode.class).dispose();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void applicationWaitsForItsStateHoweverLongThatTakes() {
+        int port = FreePorts.next();
+        Topic<String, String> prices = fillPeer("1", KEYS);
+        CompletableFuture<?> starting = CompletableFuture.runAsync(
+                () -> start("fluxgossip.seeds=127.0.0.1:" + port), task -> new Thread(task).start());
+        awaitLastMilestone(LivenessState.CORRECT);
+
+        assertThat(starting.copy()).failsWithin(ReadinessWait.PATIENCE.plusSeconds(2));
+        assertThat(milestones).containsExactly(LivenessState.CORRECT);
+
+        try (GossipNode seed = RSocketGossip.cluster("shop")
+                .bind("127.0.0.1", port)
+                .seeds(Seeds.fixed(peer.address()))
+                .startNow(Applications.LIMIT)) {
+            assertThat(starting).succeedsWithin(Applications.LIMIT);
+            assertThat(seed.currentMembers()).hasSize(2);
+        }
+        assertThat(milestones).containsExactly(LivenessState.CORRECT, prices.size(), ReadinessState.ACCEPTING_TRAFFIC);
+    }
+
+    @Test
+    void applicationThatIsHeldBackWaitsUntilItCanReadTheValues() {
+        Topic<String, String> prices = fillPeer("no number", 20);
+        CompletableFuture<?> starting = CompletableFuture.runAsync(() -> start(), task -> new Thread(task).start());
+        awaitLastMilestone(LivenessState.CORRECT);
+        GossipNode node = contexts.get(0).getBean(GossipNode.class);
+        Await.until(
+                "the reason", () -> node.currentHealth().reasons().toString().contains("is held back"));
+        assertThat(starting).isNotDone();
+
+        prices.keys().forEach(key -> prices.put(key, "1").subscribe());
+
+        assertThat(starting).succeedsWithin(Applications.LIMIT);
+        assertThat(milestones).endsWith(ReadinessState.ACCEPTING_TRAFFIC);
     }
 
     @Test
@@ -386,10 +432,10 @@ class StartAndEndTest {
     }
 
     @Test
-    void lackOfRoomEndsTheWait() {
+    void lackOfRoomEndsTheWaitOfATest() {
         fillPeer("1", 100);
 
-        start("fluxgossip.topics.prices.max-keys=10");
+        startAsTest("fluxgossip.topics.prices.max-keys=10");
 
         assertThat(log.count("starts although its topics are not ready", "10 keys (maxKeys)"))
                 .isOne();
@@ -417,7 +463,7 @@ class StartAndEndTest {
     @Tag("slow")
     void nodeThatIsHeldBackRefusesTrafficUntilItIsReleased(boolean doesApplicationRefuse) {
         Topic<String, String> prices = fillPeer("no number", 20);
-        ConfigurableApplicationContext context = start("fluxgossip.strict=true");
+        ConfigurableApplicationContext context = startAsTest();
         assertThat(readinessOf(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
         assertThat(log.count("starts although its topics are not ready", "is held back"))
                 .isOne();

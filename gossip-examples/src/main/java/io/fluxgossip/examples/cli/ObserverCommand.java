@@ -55,13 +55,6 @@ abstract class ObserverCommand implements Callable<Integer> {
     private Optional<String> name = Optional.empty();
 
     @Option(
-            names = "--bind",
-            paramLabel = "host:port",
-            converter = Addresses.class,
-            description = "Address to listen on (default: a free port, on loopback only if the seeds are there).")
-    private Optional<Address> bind = Optional.empty();
-
-    @Option(
             names = "--timeout",
             defaultValue = "30s",
             converter = Durations.class,
@@ -89,19 +82,18 @@ abstract class ObserverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (GossipNode node = start()) {
-            Thread leaveAtExit = new Thread(() -> leave(node), "leave");
-            Runtime.getRuntime().addShutdownHook(leaveAtExit);
-            try {
-                awaitCluster(node);
-                return run(
-                        new ObservedCluster(node, timeout, warning -> Failures.say(spec.commandLine(), warning)),
-                        new Output(spec.commandLine().getOut(), json));
-            } catch (GossipException refused) {
-                throw new CommandFailedException(String.valueOf(refused.getMessage()), refused);
-            } finally {
-                leave(node);
-            }
+        GossipNode node = start();
+        Thread leaveAtExit = new Thread(() -> leave(node), "leave");
+        Runtime.getRuntime().addShutdownHook(leaveAtExit);
+        try {
+            awaitCluster(node);
+            return run(
+                    new ObservedCluster(node, timeout, warning -> Failures.say(spec.commandLine(), warning)),
+                    new Output(spec.commandLine().getOut(), json));
+        } catch (GossipException refused) {
+            throw new CommandFailedException(String.valueOf(refused.getMessage()), refused);
+        } finally {
+            leave(node);
         }
     }
 
@@ -121,12 +113,9 @@ abstract class ObserverCommand implements Callable<Integer> {
         if (timeout.isZero()) {
             throw new IllegalArgumentException("--timeout must be more than 0");
         }
-        boolean isLocal = seeds.stream().allMatch(seed -> seed.host().matches("localhost|127\\.[0-9.]+"));
-        Address own = bind.orElse(new Address(isLocal ? "127.0.0.1" : "0.0.0.0", 0));
         return security.guard(RSocketGossip.cluster(cluster))
                 .observer()
                 .name(name.or(security::certifiedName).orElse("cli-%08x".formatted(new SecureRandom().nextInt())))
-                .bind(own.host(), own.port())
                 .socket(socket -> socket.withMaxMessageBytes(2 * Limits.MAX_ENTRY_BYTES))
                 .seeds(Seeds.fixed(seeds.toArray(Address[]::new)));
     }

@@ -48,6 +48,15 @@ final class SecurityOptions {
             description = "File with the cluster key, which all members need (default: $GOSSIP_SECRET_FILE).")
     private @Nullable Path secret;
 
+    @Option(names = "--tls-optional", description = "Also connect to nodes that do not encrypt, during a rollout.")
+    private boolean isEncryptionOptional;
+
+    @Option(
+            names = "--insecure",
+            description = "Listen beyond loopback although anyone can join."
+                    + " A key is still required of peers, unless --tls-optional is given too.")
+    private boolean isInsecure;
+
     private boolean looksLikeSeveralKeys;
 
     /** Returns the settings for the three PEM files; empty if none of them is given. */
@@ -64,7 +73,9 @@ final class SecurityOptions {
 
     /** Adds the given certificates and key to a node. Throws {@link IllegalArgumentException} if they are unusable. */
     RSocketGossip guard(RSocketGossip node) {
-        RSocketGossip encrypted = tls().map(node::tls).orElse(node);
+        RSocketGossip open = isInsecure ? node.insecure() : node;
+        RSocketGossip lenient = isEncryptionOptional ? open.optionalEncryption() : open;
+        RSocketGossip encrypted = tls().map(lenient::tls).orElse(lenient);
         if (secret == null) {
             return encrypted;
         }

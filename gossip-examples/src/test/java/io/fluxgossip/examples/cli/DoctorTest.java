@@ -214,9 +214,9 @@ class DoctorTest {
     @Test
     void clusterKeyOnOneSideOnlyIsReported() throws IOException {
         List<String> key = key("a key of 24 letters, one");
-        assertWrong(node("a", key).address(), NOTHING, "only the side that listens has a cluster key");
+        assertWrong(node("a", key).address(), NOTHING, "this node has neither a cluster key nor a certificate");
         out.getBuffer().setLength(0);
-        assertWrong(node("b", NOTHING).address(), key, "only the side that dialled has a cluster key");
+        assertWrong(node("b", NOTHING).address(), key, "it has neither a key nor a certificate");
     }
 
     @Test
@@ -226,12 +226,11 @@ class DoctorTest {
         assertWrong(
                 node("a", authority.options("a")).address(),
                 NOTHING,
-                "it speaks TLS, and this node does not (RSocketSpec.tls)");
+                "this node has neither a cluster key nor a certificate");
         out.getBuffer().setLength(0);
         assertThat(examine(node("b", NOTHING).address(), authority.options("c")))
                 .isEqualTo(1);
-        assertThat(out.toString())
-                .contains("ok     this is b, ", "wrong  it does not use TLS, which this node requires");
+        assertThat(out.toString()).contains("wrong  it has neither a key nor a certificate");
     }
 
     @Test

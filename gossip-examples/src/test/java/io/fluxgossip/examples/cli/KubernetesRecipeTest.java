@@ -131,21 +131,20 @@ class KubernetesRecipeTest {
     /** Both limits are numbers and no percentages, so they hold for any number of replicas, such as eight. */
     @ParameterizedTest
     @ValueSource(strings = {"kubernetes/shop.yaml", "../docs/guide/production.md"})
-    void rolloutAndDrainStartFewerPodsAtOnceThanAreExpected(String manifest) throws IOException {
-        int expected = Integer.parseInt(found("(?:expected-members: |EXPECTEDMEMBERS\\s+value: \")(\\d+)", manifest));
+    void rolloutAndDrainStartFewerPodsAtOnceThanRun(String manifest) throws IOException {
+        int replicas = Integer.parseInt(found("replicas: (\\d+)", manifest));
 
         assertThat(Integer.parseInt(found("rollingUpdate: \\{maxUnavailable: 0, maxSurge: (\\d+)}", manifest)))
-                .isLessThan(expected);
+                .isLessThan(replicas);
         assertThat(Integer.parseInt(found("(?s)kind: PodDisruptionBudget.*?maxUnavailable: (\\d+)[,\\n]", manifest)))
-                .isLessThan(expected);
+                .isLessThan(replicas);
     }
 
     @Test
-    void rolloutOnEcsStartsFewerTasksAtOnceThanAreExpected() throws IOException {
+    void rolloutOnEcsStartsFewerTasksAtOnceThanRun() throws IOException {
         int tasks = 2;
-        int expected = Integer.parseInt(found("expected-members: (\\d+)", "../docs/guide/production.md"));
         int percent = Integer.parseInt(found("`maximumPercent` to (\\d+)", "../docs/guide/outside-kubernetes.md"));
 
-        assertThat(tasks * percent / 100 - tasks).isBetween(1, expected - 1);
+        assertThat(tasks * percent / 100 - tasks).isBetween(1, tasks - 1);
     }
 }

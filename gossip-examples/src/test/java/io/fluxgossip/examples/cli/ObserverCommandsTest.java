@@ -390,7 +390,6 @@ class ObserverCommandsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{\"a\":1}|{\"a\":2,}|Unexpected character",
                 "on|off\\n|line end",
                 "on|off\\r\\n|line end",
                 "on|'\uFEFFoff'|byte order mark",
@@ -408,6 +407,17 @@ class ObserverCommandsTest {
         assertThat(result.status()).isZero();
         assertThat(result.err()).contains(warning).hasLineCount(warning.isEmpty() ? 0 : 1);
         assertThat(flags().get("k")).isEqualTo(Files.readAllBytes(file));
+    }
+
+    @Test
+    @Tag("slow")
+    void putReplacesJsonByOtherTextOnlyByForce() {
+        run("put flags k {\"a\":1}");
+
+        assertFails(run("put flags k {\"a\":2,}"), 1, "--force");
+        assertThat(flags().get("k")).asString().isEqualTo("{\"a\":1}");
+        assertThat(run("put flags k off --force").status()).isZero();
+        assertThat(flags().get("k")).asString().isEqualTo("off");
     }
 
     @ParameterizedTest

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of requests per second from each remote address, with one token bucket for each. All IPv6 addresses
- * with the same first 64 bits count as one address. Safe from any thread.
+ * Limits the number of requests or handshakes per second from each remote address, with one token bucket for each. All
+ * IPv6 addresses with the same first 64 bits count as one address. Safe from any thread.
  */
 public final class Rates {
 

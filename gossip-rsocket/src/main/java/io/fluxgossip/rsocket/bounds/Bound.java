@@ -14,6 +14,9 @@ public enum Bound {
     NEWCOMERS(1_024, "connections without a hello"),
     /** TLS handshakes in progress that peers have started. Beyond the limit the oldest one is closed. */
     HANDSHAKES(256, "TLS handshakes under way"),
+    /** TLS handshakes per second that peers at one address start. */
+    HANDSHAKES_PER_SECOND(100, "TLS handshakes a second from one address"),
+
     /** Bytes of data in a keep-alive frame, which is sent back. */
     KEEP_ALIVE_BYTES(64, "bytes of data in a keep-alive"),
     /** Requests of a peer that are incomplete or not answered, or whose answer the peer has not read. */

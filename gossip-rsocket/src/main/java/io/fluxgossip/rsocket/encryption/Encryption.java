@@ -17,7 +17,10 @@ import reactor.netty.tcp.TcpClient;
  */
 public interface Encryption extends Disposable {
 
-    /** Opens a connection, and emits it after the TLS handshake if there is one. */
+    /**
+     * Opens a connection, and emits it after the TLS handshake if there is one. If the peer ends that handshake, it
+     * emits a connection without TLS, whether or not the node may use one.
+     */
     Mono<Connection> connect(TcpClient client);
 
     /**
@@ -27,6 +30,9 @@ public interface Encryption extends Disposable {
      * @param refused receives the reason if the two nodes cannot communicate; the socket closes by itself
      */
     void installHandlers(Connection socket, boolean dialled, Consumer<String> refused);
+
+    /** Returns whether a connection uses TLS. */
+    boolean isEncrypted(Connection socket);
 
     /** Returns why the certificate on this connection is not valid for this member; empty if it is, or without TLS. */
     Optional<String> refusalOf(Connection socket, NodeId peer);

@@ -2,7 +2,6 @@ package io.fluxgossip.rsocket.encryption;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
-import io.netty.buffer.Unpooled;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -11,7 +10,10 @@ import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
 import reactor.netty.tcp.TcpClient;
 
-/** The {@link Encryption} of a node without TLS. A peer that uses TLS is detected and refused with a reason. */
+/**
+ * The {@link Encryption} of a node without a key or a certificate. A peer that uses TLS is detected and refused with a
+ * reason.
+ */
 public final class PlainSockets implements Encryption {
 
     @Override
@@ -21,12 +23,14 @@ public final class PlainSockets implements Encryption {
 
     @Override
     public void installHandlers(Connection socket, boolean dialled, Consumer<String> refused) {
-        socket.addHandlerFirst(new TlsDetector(
-                context -> {
-                    refused.accept("it speaks TLS, and this node does not (RSocketSpec.tls)");
-                    GracefulClose.writeAndClose(context, Unpooled.EMPTY_BUFFER);
-                },
-                context -> context.pipeline().remove(TlsDetector.class)));
+        socket.addHandlerFirst(TlsDetector.refusing(
+                () -> refused.accept("it speaks TLS, and this node has neither a cluster key nor a certificate"
+                        + " (RSocketSpec.secret, RSocketSpec.tls)")));
+    }
+
+    @Override
+    public boolean isEncrypted(Connection socket) {
+        return false;
     }
 
     @Override

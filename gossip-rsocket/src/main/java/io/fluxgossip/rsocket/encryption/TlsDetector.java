@@ -1,6 +1,7 @@
 package io.fluxgossip.rsocket.encryption;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
@@ -27,6 +28,16 @@ final class TlsDetector extends ByteToMessageDecoder {
     TlsDetector(Consumer<ChannelHandlerContext> onTls, Consumer<ChannelHandlerContext> onPlain) {
         this.onTls = onTls;
         this.onPlain = onPlain;
+    }
+
+    /** Returns a handler that closes the connection if the peer uses TLS, after it has run the callback. */
+    static TlsDetector refusing(Runnable onTls) {
+        return new TlsDetector(
+                context -> {
+                    onTls.run();
+                    GracefulClose.writeAndClose(context, Unpooled.EMPTY_BUFFER);
+                },
+                context -> context.pipeline().remove(TlsDetector.class));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.fluxgossip.rsocket.encryption;
 
 import io.fluxgossip.model.GossipException;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
@@ -14,6 +15,8 @@ import reactor.netty.channel.AbortedException;
 final class TlsErrorText {
 
     private static final String ALERT_PREFIX = "Received fatal alert: ";
+
+    private static final String OVERLOADED = ALERT_PREFIX + "internal_error";
 
     private TlsErrorText() {}
 
@@ -37,16 +40,29 @@ final class TlsErrorText {
         if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")) {
             return "the peer gave up the handshake, perhaps after its connectTimeout; its log says why";
         }
+        if (text.startsWith(OVERLOADED)) {
+            return "the peer cannot take a TLS handshake at the moment; its log says why";
+        }
         if (text.startsWith(ALERT_PREFIX)) {
             return "the peer refuses the certificate or the TLS version of this node; its log says why (alert "
                     + text.substring(ALERT_PREFIX.length()) + ")";
         }
-        return isClosedByPeer(failure) ? "the peer ended the handshake; it may not use TLS" : "TLS failed: " + text;
+        if (hasCause(failure, NotSslRecordException.class)) {
+            return "it answers in another protocol than TLS";
+        }
+        return isClosedByPeer(failure) ? "the peer ended the handshake" : "TLS failed: " + text;
     }
 
     /** Whether the failure or one of its causes is an {@link SSLException}. */
     static boolean isTlsError(Throwable failure) {
         return hasCause(failure, SSLException.class);
+    }
+
+    /** Whether one side has refused the other. A server that speaks something else, or is overloaded, has not. */
+    static boolean isRefusal(Throwable failure) {
+        return isTlsError(failure)
+                && !hasCause(failure, NotSslRecordException.class)
+                && !GossipException.reasonOf(failure).contains(OVERLOADED);
     }
 
     /** Whether the peer has closed or reset the connection during the handshake, as a peer without TLS does. */

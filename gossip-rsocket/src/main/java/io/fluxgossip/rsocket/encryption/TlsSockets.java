@@ -4,6 +4,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.model.ConnectionRefusedException.Reason;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.rsocket.admission.Rates;
 import io.fluxgossip.rsocket.admission.WaitingRoom;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.bounds.Bounds;
@@ -13,17 +14,19 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -32,16 +35,17 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
-import reactor.netty.tcp.SslProvider;
 import reactor.netty.tcp.TcpClient;
 
 /**
- * The {@link Encryption} of a node with mutual TLS. Each handshake uses the newest credentials.
+ * The {@link Encryption} of a node with certificates, or with a cluster key and a {@link ThrowawayCertificate}. Each
+ * handshake uses the newest credentials.
  *
  * <p>On an outbound connection, TLS starts at once. On an inbound one, the first bytes show whether the peer uses TLS,
- * and only a limited number of handshakes may be in progress. A peer without TLS is refused, unless TLS is
- * {@linkplain Tls#optional() optional}: then it is accepted, and an outbound connection that the peer closes during the
- * handshake is opened again without TLS.
+ * and the number and the rate of handshakes are limited. A peer without TLS is refused, unless encryption is optional.
+ *
+ * <p>Handshakes are computed outside the event loop, on one thread for each direction. So strangers can occupy one core
+ * at most, and delay neither messages nor the connections that this node opens.
  */
 public final class TlsSockets implements Encryption {
 
@@ -53,80 +57,118 @@ public final class TlsSockets implements Encryption {
      */
     private static final byte[] HANDSHAKE_FAILURE_ALERT = {21, 3, 3, 0, 2, 2, 40};
 
+    /** A fatal {@code internal_error} alert. A peer would take a mere close for a node that does not encrypt. */
+    private static final byte[] INTERNAL_ERROR_ALERT = {21, 3, 3, 0, 2, 2, 80};
+
+    /** Number of computations of handshakes that may wait for one thread. */
+    private static final int MAX_QUEUED_TASKS = 4_096;
+
+    /** A throwaway certificate has no expiry that operators need to watch. */
+    private static final Transport.Certificate UNREPORTED = new Transport.Certificate() {
+        @Override
+        public void renewed(Instant expiresAt) {}
+
+        @Override
+        public void notRenewed() {}
+    };
+
     private final Tls tls;
     private final Transport.Host host;
     private final CredentialRotation rotation;
     private final Bounds bounds;
     private final WaitingRoom handshakes;
 
-    private TlsSockets(Tls tls, Bounds bounds, Transport.Host host) {
+    private final Rates handshakeRates;
+    private final boolean takesPlain;
+    private final boolean hasCertificate;
+    private final ExecutorService dialThread;
+    private final ExecutorService acceptThread;
+
+    private TlsSockets(Optional<Tls> certificates, boolean takesPlain, Bounds bounds, Transport.Host host) {
         this.bounds = bounds;
         this.handshakes = new WaitingRoom(bounds.of(Bound.HANDSHAKES));
-        this.tls = tls;
+        this.handshakeRates = new Rates(bounds.of(Bound.HANDSHAKES_PER_SECOND));
+        this.tls = certificates.orElseGet(ThrowawayCertificate::tls);
+        this.hasCertificate = certificates.isPresent();
+        this.takesPlain = takesPlain;
         this.host = host;
-        this.rotation = new CredentialRotation(tls, host);
+        this.rotation = new CredentialRotation(
+                tls, this::isUnverified, hasCertificate ? host.certificate() : UNREPORTED, host.id());
+        this.dialThread = newHandshakeThread(host);
+        this.acceptThread = newHandshakeThread(host);
     }
 
-    /** Emits the encryption when the credentials have been read. */
-    public static Mono<Encryption> start(Tls tls, Bounds bounds, Transport.Host host) {
+    /** The thread ends when it is idle. A handshake for which the queue has no room fails. */
+    private static ExecutorService newHandshakeThread(Transport.Host host) {
+        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED_TASKS), work -> {
+            Thread thread =
+                    new Thread(null, work, "gossip-" + host.id().name() + "-tls", 0, /* inheritThreadLocals= */ false);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /**
+     * Emits the encryption when the credentials have been read.
+     *
+     * @param certificates empty only if the node has a cluster key
+     * @param takesPlain whether peers without TLS or without a certificate are accepted
+     */
+    public static Mono<Encryption> start(
+            Optional<Tls> certificates, boolean takesPlain, Bounds bounds, Transport.Host host) {
         return Mono.defer(() -> {
-            TlsSockets sockets = new TlsSockets(tls, bounds, host);
+            TlsSockets sockets = new TlsSockets(certificates, takesPlain, bounds, host);
             return sockets.rotation.start().<Encryption>thenReturn(sockets);
         });
     }
 
+    /** Returns whether a peer with this certificate is accepted without a check of the certificate. */
+    private boolean isUnverified(X509Certificate certificate) {
+        return !hasCertificate || (takesPlain && ThrowawayCertificate.isOne(certificate));
+    }
+
     @Override
     public Mono<Connection> connect(TcpClient client) {
-        return Mono.defer(() -> connectWithTls(client))
-                .onErrorResume(
-                        failure -> tls.takesPlain() && TlsErrorText.isClosedByPeer(failure),
-                        closedByPeer -> connectPlain(client))
-                .onErrorMap(
-                        failure -> TlsErrorText.isTlsError(failure) || TlsErrorText.isClosedByPeer(failure),
-                        failure -> new ConnectionRefusedException(
-                                TlsErrorText.isTlsError(failure) ? Reason.NOT_ADMITTED : Reason.OTHER,
-                                TlsErrorText.of(failure)));
-    }
-
-    /**
-     * Connects and performs the handshake. An I/O error on the established socket, such as a reset, becomes a {@link
-     * ClosedChannelException}: its own type and text depend on the transport and the language of the system.
-     */
-    private Mono<Connection> connectWithTls(TcpClient client) {
-        AtomicBoolean wasEstablished = new AtomicBoolean();
-        return client.doOnChannelInit((observer, channel, remote) -> {
-                    addClientHandler(channel);
-                    channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-                        @Override
-                        public void channelActive(ChannelHandlerContext context) {
-                            wasEstablished.set(true);
-                            context.fireChannelActive();
-                        }
-                    });
-                })
-                .connect()
-                .cast(Connection.class)
-                .onErrorMap(
-                        failure -> wasEstablished.get()
-                                && failure instanceof IOException
-                                && !TlsErrorText.isTlsError(failure),
-                        failure -> new ClosedChannelException().initCause(failure));
-    }
-
-    /**
-     * Adds the client's TLS handler. It gets no host name, so no session is resumed, and both sides present their
-     * current certificates on each connection.
-     */
-    private void addClientHandler(Channel channel) {
-        ActiveCredentials newest = rotation.newest();
-        channel.attr(CREDENTIALS).set(newest);
-        SslProvider.builder().sslContext(newest.client()).build().addSslHandler(channel, null, false);
-    }
-
-    private Mono<Connection> connectPlain(TcpClient client) {
         return client.connect()
-                .cast(Connection.class)
-                .doOnNext(socket -> host.traffic().plain());
+                .flatMap(socket -> handshake(socket)
+                        .thenReturn(socket)
+                        .cast(Connection.class)
+                        .onErrorResume(failure -> afterFailedHandshake(failure, client)));
+    }
+
+    /** The handler gets no host name, so no session is resumed, and both sides present their current certificates. */
+    private Mono<Void> handshake(Connection socket) {
+        ActiveCredentials newest = rotation.newest();
+        socket.channel().attr(CREDENTIALS).set(newest);
+        SslHandler handler = newest.client().newHandler(socket.channel().alloc(), dialThread);
+        handler.setHandshakeTimeoutMillis(0); // The connect timeout applies. A peer that is silent has not refused.
+        socket.channel().pipeline().addFirst("tls", handler);
+        return Mono.create(sink -> {
+            sink.onCancel(socket);
+            handler.handshakeFuture().addListener(done -> {
+                if (done.isSuccess()) {
+                    sink.success();
+                } else {
+                    socket.dispose();
+                    sink.error(done.cause());
+                }
+            });
+        });
+    }
+
+    private Mono<Connection> afterFailedHandshake(Throwable failure, TcpClient client) {
+        if (TlsErrorText.isClosedByPeer(failure)) {
+            return client.connect().cast(Connection.class).doOnNext(socket -> countUnprotected());
+        }
+        return Mono.error(new ConnectionRefusedException(
+                TlsErrorText.isRefusal(failure) ? Reason.NOT_ADMITTED : Reason.OTHER, TlsErrorText.of(failure)));
+    }
+
+    /** Counts a connection that would be refused if encryption were not optional. */
+    private void countUnprotected() {
+        if (takesPlain) {
+            host.traffic().plain();
+        }
     }
 
     @Override
@@ -135,15 +177,23 @@ public final class TlsSockets implements Encryption {
         if (!dialled) {
             socket.addHandlerFirst(
                     new TlsDetector(context -> acceptTls(context, refused), context -> acceptPlain(context, refused)));
+        } else if (!isEncrypted(socket)) {
+            socket.addHandlerFirst(
+                    TlsDetector.refusing(() -> refused.accept("it has ended the TLS handshake; its log says why")));
         }
     }
 
     /** Starts the server's side of a TLS handshake, after the first bytes have shown that the peer uses TLS. */
     private void acceptTls(ChannelHandlerContext context, Consumer<String> refused) {
-        ActiveCredentials newest = rotation.newest();
-        context.channel().attr(CREDENTIALS).set(newest);
-        SslHandler handler = newest.server().newHandler(context.alloc());
         Channel channel = context.channel();
+        if (!handshakeRates.of(channel.remoteAddress()).take(System.nanoTime())) {
+            refused.accept(bounds.exceeded(Bound.HANDSHAKES_PER_SECOND));
+            GracefulClose.writeAndClose(context, Unpooled.wrappedBuffer(INTERNAL_ERROR_ALERT));
+            return;
+        }
+        ActiveCredentials newest = rotation.newest();
+        channel.attr(CREDENTIALS).set(newest);
+        SslHandler handler = newest.server().newHandler(context.alloc(), acceptThread);
         Disposable slot = handshakes.enter(channel.remoteAddress(), () -> {
             refused.accept(bounds.exceeded(Bound.HANDSHAKES));
             channel.close().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -160,51 +210,66 @@ public final class TlsSockets implements Encryption {
 
     /** Continues without TLS if that is allowed, and otherwise refuses the peer. */
     private void acceptPlain(ChannelHandlerContext context, Consumer<String> refused) {
-        if (tls.takesPlain()) {
-            host.traffic().plain();
+        if (takesPlain) {
+            countUnprotected();
             context.pipeline().remove(TlsDetector.class);
         } else {
-            refused.accept("it does not use TLS, which this node requires (RSocketSpec.tls)");
+            refused.accept("it does not use TLS, which this node requires without optionalEncryption"
+                    + " (fluxgossip.ssl.optional, --tls-optional)");
             GracefulClose.writeAndClose(context, Unpooled.wrappedBuffer(HANDSHAKE_FAILURE_ALERT));
         }
     }
 
     @Override
+    public boolean isEncrypted(Connection socket) {
+        return socket.channel().attr(CREDENTIALS).get() != null;
+    }
+
+    @Override
     public Optional<String> refusalOf(Connection socket, NodeId peer) {
-        if (socket.channel().attr(CREDENTIALS).get() == null) {
+        if (!hasCertificate || !isEncrypted(socket)) {
             return Optional.empty();
         }
-        SslHandler handler = socket.channel().pipeline().get(SslHandler.class);
         try {
-            return handler == null
-                    ? Optional.of("the connection is closed")
-                    : tls.refusalOf(peerCertificate(handler), peer);
+            X509Certificate certificate = (X509Certificate) sessionOf(socket).getPeerCertificates()[0];
+            if (isUnverified(certificate)) {
+                countUnprotected();
+                return Optional.empty();
+            }
+            return tls.refusalOf(certificate, peer);
         } catch (SSLPeerUnverifiedException unverified) {
             return Optional.of("the peer has sent no certificate");
         }
     }
 
-    private static X509Certificate peerCertificate(SslHandler handler) throws SSLPeerUnverifiedException {
-        return (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
+    private static SSLSession sessionOf(Connection socket) {
+        SslHandler handler = socket.channel().pipeline().get(SslHandler.class);
+        if (handler == null) {
+            throw new ConnectionRefusedException("the connection is closed");
+        }
+        return handler.engine().getSession();
     }
 
     @Override
     public Bytes channelBinding(Connection socket, boolean dialled) {
-        SslHandler handler = socket.channel().pipeline().get(SslHandler.class);
-        if (handler == null) {
+        if (!isEncrypted(socket)) {
             return Bytes.EMPTY;
         }
-        SSLSession session = handler.engine().getSession();
+        SSLSession session = sessionOf(socket);
+        Certificate[] own = session.getLocalCertificates();
+        if (own == null) {
+            throw new ConnectionRefusedException("it speaks TLS, but asks for no certificate, so it is no node");
+        }
         try {
             MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            byte[] ownHash = hash.digest(session.getLocalCertificates()[0].getEncoded());
+            byte[] ownHash = hash.digest(own[0].getEncoded());
             byte[] peerHash = hash.digest(session.getPeerCertificates()[0].getEncoded());
             return Bytes.wrap(ByteBuffer.allocate(ownHash.length + peerHash.length)
                     .put(dialled ? ownHash : peerHash)
                     .put(dialled ? peerHash : ownHash)
                     .array());
         } catch (GeneralSecurityException | SSLPeerUnverifiedException unverified) {
-            return Bytes.EMPTY;
+            throw new ConnectionRefusedException("the peer has sent no certificate");
         }
     }
 

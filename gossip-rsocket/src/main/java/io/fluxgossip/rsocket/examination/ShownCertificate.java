@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the certificate that a peer presents during a diagnosis, and checks whether it is missing or expires soon.
+ * Records the certificate that a peer presents during a diagnosis, and checks whether it expires soon.
  * The certificate is captured by wrapping the identity rule of the TLS settings.
  */
 public final class ShownCertificate {
@@ -20,32 +20,25 @@ public final class ShownCertificate {
     /** The certificate of the peer; null if it has presented none. */
     private volatile @Nullable X509Certificate certificate;
 
-    /** Whether the settings passed to {@link #seenBy} require TLS; false if that method was not called. */
-    private volatile boolean isRequired;
-
     private volatile Duration warnBefore = Duration.ZERO;
 
     /**
-     * Returns a copy of the settings that records the peer's certificate here. The copy also accepts a peer without
-     * TLS, so that the diagnosis can still identify that peer.
+     * Returns a copy of the settings that records the peer's certificate here.
      */
     public Tls seenBy(Tls tls) {
-        isRequired = !tls.takesPlain();
+
         warnBefore = tls.warnBefore();
-        return tls.optional().identity((shown, peer) -> {
+        return tls.identity((shown, peer) -> {
             certificate = shown;
             return tls.identity().test(shown, peer);
         });
     }
 
-    /** Returns a finding if a connected peer lacks the required TLS, or if its certificate expires soon. */
+    /** Returns a finding if the certificate of a connected peer expires soon. */
     Optional<Finding> faultAt(Instant now) {
         X509Certificate shown = certificate;
         if (shown == null) {
-            return isRequired
-                    ? Optional.of(new Finding(
-                            Kind.REFUSED, "it does not use TLS, which this node requires (RSocketSpec.tls)"))
-                    : Optional.empty();
+            return Optional.empty();
         }
         Instant expiresAt = shown.getNotAfter().toInstant();
         return expiresAt.isBefore(now.plus(warnBefore))

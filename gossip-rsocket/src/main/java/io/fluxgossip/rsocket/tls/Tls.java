@@ -93,8 +93,8 @@ public record Tls(
     }
 
     /**
-     * Accepts peers without TLS as well, so that a running cluster can change to TLS node by node: first all nodes with
-     * this setting, then all without it. Until then, nodes without a certificate can join.
+     * Accepts peers without a certificate as well, as {@link io.fluxgossip.rsocket.RSocketSpec#optionalEncryption}
+     * does.
      */
     public Tls optional() {
         return new Tls(credentials, identity, true, reloadEvery, replaceWithin, warnBefore);

@@ -30,6 +30,9 @@ final class AnswerFormat {
     private static final int NOT_OPEN = 7 << Tags.SHIFT | Tags.LENGTH;
     private static final int TOPIC_STATE = 8 << Tags.SHIFT | Tags.VARINT;
 
+    /** The states, by their numbers on the wire. */
+    private static final List<TopicState> STATES = List.of(TopicState.READY, TopicState.FETCHING, TopicState.DAMAGED);
+
     private AnswerFormat() {}
 
     static void write(Answer answer, FieldWriter out) {
@@ -47,7 +50,7 @@ final class AnswerFormat {
         for (String topic : answer.notOpen()) {
             out.text(NOT_OPEN, topic);
         }
-        out.number(TOPIC_STATE, answer.topicState().ordinal());
+        out.number(TOPIC_STATE, STATES.indexOf(answer.topicState()));
     }
 
     static Answer read(FieldReader in) {
@@ -85,6 +88,6 @@ final class AnswerFormat {
 
     /** An unknown state is no promise that the topic is ready. */
     private static TopicState stateOf(long number) {
-        return number < TopicState.values().length ? TopicState.values()[(int) number] : TopicState.FETCHING;
+        return number >= 0 && number < STATES.size() ? STATES.get((int) number) : TopicState.FETCHING;
     }
 }

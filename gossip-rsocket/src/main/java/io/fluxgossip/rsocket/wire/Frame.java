@@ -167,8 +167,8 @@ public sealed interface Frame {
         }
 
         /**
-         * Returns the exception for a handshake that the peer has refused with this frame. A refusal may name no kind, so
-         * {@link Reason#OTHER} becomes {@link Reason#NOT_ADMITTED}.
+         * Returns the exception for a handshake that the peer has refused with this frame. A refusal may name no kind,
+         * so {@link Reason#OTHER} becomes {@link Reason#NOT_ADMITTED}.
          */
         public ConnectionRefusedException byPeer() {
             return ConnectionRefusedException.byPeer(kind == Reason.OTHER ? Reason.NOT_ADMITTED : kind, reason);

@@ -10,6 +10,7 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -51,11 +52,20 @@ class ChangingTypesTest {
     private record Article(String name, String title) {
         Article {
             // docs begin
-            name = name != null ? name : title;
-            title = name;
+            title = title != null ? title : name;
+            name = title;
             // docs end
         }
     }
+
+    private record NewNameFirst(String name, String title) {
+        NewNameFirst {
+            name = name != null ? name : title;
+            title = name;
+        }
+    }
+
+    private static final Codec<Article> JSON = Codec.json(Article.class);
 
     private record Renamed(String name) {
         Renamed {
@@ -88,7 +98,7 @@ class ChangingTypesTest {
     }
 
     private static <V> Service serve(Topic<String, V> topic, Function<String, V> create, Function<V, String> nameOf) {
-        return new Service((id, name) -> topic.put(id, create.apply(name)), topic::remove, () -> {
+        return new Service((id, name) -> topic.update(id, old -> create.apply(name)), topic::remove, () -> {
             Map<String, String> names = new HashMap<>();
             topic.snapshot().forEach((id, value) -> names.put(id, nameOf.apply(value)));
             return names;
@@ -121,10 +131,14 @@ class ChangingTypesTest {
 
     private static boolean needsRewrite(@Nullable Entry entry) {
         // docs begin
-        return entry != null
-                && !entry.isOwned()
-                && !Objects.requireNonNull(entry.value()).toUtf8().contains("\"name\":");
+        Bytes stored = entry == null || entry.isOwned() ? null : entry.value();
+        return stored != null && !stored.equals(JSON.encode(JSON.decode(stored)));
         // docs end
+    }
+
+    private static Service newNameFirst(GossipNode node) {
+        return serve(
+                open(node, "articles", NewNameFirst.class), name -> new NewNameFirst(name, name), NewNameFirst::name);
     }
 
     private static Service renamed(GossipNode node) {
@@ -166,6 +180,7 @@ class ChangingTypesTest {
                         ChangingTypesTest::original,
                         ChangingTypesTest::bothNames,
                         ChangingTypesTest::rewriting,
+                        ChangingTypesTest::newNameFirst,
                         ChangingTypesTest::renamed));
     }
 

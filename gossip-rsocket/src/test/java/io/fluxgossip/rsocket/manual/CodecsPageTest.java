@@ -276,12 +276,16 @@ class CodecsPageTest extends PageExamples {
     }
 
     @Test
+    void subclassWithPropertiesOfItsOwnIsRefused() {
+        assertThatThrownBy(() -> Codec.json(Offer.class).encode(new Discount()))
+                .hasMessageContainingAll("percent", "@JsonTypeInfo");
+    }
+
+    @Test
     void jsonCodecsWarnOnceOfTheFirstPropertyThatDiffers() {
 
         Session session = new Session(Map.of("secret", 5L));
         try (LogLines lines = new LogLines()) {
-            Stream.concat(Stream.generate(Offer::new).limit(200), Stream.of(new Discount(), new Discount()))
-                    .forEach(Codec.strictJson(Offer.class)::encode);
             Codec.strictJson(Session.class).encode(session);
             Codec.json(Visit.class).encode(new Visit("secret", List.of(session)));
             Codec.strictJson(Query.class).encode(new Query(new LinkedHashSet<>(List.of("b", "a"))));
@@ -289,7 +293,6 @@ class CodecsPageTest extends PageExamples {
             assertThat(lines.warnings())
                     .allSatisfy(line -> assertThat(line).contains("codecs.md").doesNotContain("secret"))
                     .satisfiesExactly(
-                            line -> assertThat(line).contains("Discount differs in 'percent'"),
                             line -> assertThat(line).contains("Session differs in 'attributes'"),
                             line -> assertThat(line).contains("Visit differs in 'sessions.attributes'"));
         }

@@ -18,8 +18,7 @@ final class DurableRecipe {
         // docs begin
         TopicSpec<String, String> flags =
                 TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
-        RSocketGossip settings =
-                RSocketGossip.cluster("shop").name("web-0").storage(MvStorage.in(Path.of("/var/lib/shop")));
+        RSocketGossip settings = RSocketGossip.cluster("shop").storage(MvStorage.in(Path.of("/var/lib/shop")));
         // docs end
         return settings.start().map((GossipNode started) -> started.topic(flags));
     }

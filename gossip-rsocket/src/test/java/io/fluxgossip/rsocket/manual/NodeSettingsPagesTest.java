@@ -15,6 +15,7 @@ import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.testing.FaultyNetwork;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -41,6 +42,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class NodeSettingsPagesTest {
 
+    private final Keyring keys = Keyring.of("a key of sixteen bytes");
+
     private static final Duration LIMIT = ofSeconds(20);
     private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
 
@@ -57,34 +60,37 @@ class NodeSettingsPagesTest {
     }
 
     private GossipNode startFirst() {
-        GossipNode first = start(RSocketGossip.cluster("shop").name("shop-1"));
+        return startFirst(RSocketGossip.cluster("shop"));
+    }
+
+    private GossipNode startFirst(RSocketGossip settings) {
+        GossipNode first = start(settings.name("shop-1"));
         first.topic(FLAGS).put("sale", "on").block(LIMIT);
         return first;
     }
 
-    private static RSocketGossip deployment() {
+    private RSocketGossip deployment() {
         // docs begin
         RSocketGossip settings = RSocketGossip.cluster("shop")
                 .bind("0.0.0.0", 7400)
                 .seeds(Seeds.dns("shop-gossip", 7400))
-                .node(spec -> spec.expectedMembers(2).strict());
+                .secret(keys);
         // docs end
         return settings;
     }
 
-    private static RSocketGossip expecting() {
+    private static RSocketGossip withTwoSeeds() {
         // docs begin
-        RSocketGossip settings = RSocketGossip.cluster("shop")
-                .seeds(Seeds.fixed("shop-0:7400", "shop-1:7400"))
-                .node(spec -> spec.expectedMembers(2));
+        RSocketGossip settings = RSocketGossip.cluster("shop").seeds(Seeds.fixed("shop-0:7400", "shop-1:7400"));
         // docs end
         return settings;
     }
 
-    private static RSocketGossip ofSettingsPage() {
+    private RSocketGossip ofSettingsPage() {
         // docs begin
         RSocketGossip settings = RSocketGossip.cluster("shop")
                 .bind("0.0.0.0", 7400)
+                .secret(keys)
                 .node(node -> node.expectedMembers(2))
                 .socket(socket -> socket.withConnectTimeout(Duration.ofSeconds(5)));
         // docs end
@@ -132,18 +138,18 @@ class NodeSettingsPagesTest {
 
     @Test
     void nodeWithEachExampleFetchesATopic() {
-        Address seed = startFirst().address();
+        Address seed = startFirst(RSocketGossip.cluster("shop").secret(keys)).address();
 
         for (RSocketGossip settings : List.of(
                 deployment(),
-                expecting(),
+                withTwoSeeds(),
                 ofSettingsPage(),
                 strict(),
                 withBudget(),
                 withRights(),
                 traced(),
                 observer())) {
-            Topic<String, String> flags = start(settings, seed).topic(FLAGS);
+            Topic<String, String> flags = start(settings.secret(keys), seed).topic(FLAGS);
             flags.ready().block(LIMIT);
             assertThat(flags.get("sale")).isEqualTo("on");
         }
@@ -164,14 +170,15 @@ class NodeSettingsPagesTest {
 
     @Test
     void nodeOutsideSpringStartsAndHandsItsWritesOver() {
-        GossipNode first = startFirst();
-        Address seed = first.address();
+        GossipNode first = startFirst(RSocketGossip.cluster("shop").secret(keys));
+        Seeds seeds = Seeds.fixed(first.address());
         String host = "127.0.0.1";
         int port = 0;
         // docs begin
         GossipNode node = RSocketGossip.cluster("shop")
                 .bind(host, port)
-                .seeds(Seeds.fixed(seed))
+                .secret(keys)
+                .seeds(seeds)
                 .startNow(ofSeconds(10));
         // docs end
         started.add(node);

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -80,8 +81,8 @@ class SettingsPageTest {
         RSocketSpec socket = RSocketSpec.DEFAULT;
         Map<String, Object> defaults = Map.ofEntries(
                 Map.entry("bind", socket.bind()),
-                Map.entry("joinWithin", text(JoinRules.DEFAULT.within())),
-                Map.entry("node.joinUnansweredWithin", text(JoinRules.DEFAULT.unansweredWithin())),
+                Map.entry("joinWithin", JoinRules.DEFAULT.withinMillis() / 1_000 + "s"),
+                Map.entry("node.joinUnansweredWithin", Objects.toString(JoinRules.DEFAULT.unansweredWithin(), "none")),
                 Map.entry("node.detection", text(node.detection().interval())),
                 Map.entry("node.maxLinks", node.maxLinks()),
                 Map.entry("node.maxClockAhead", text(node.maxClockAhead())),

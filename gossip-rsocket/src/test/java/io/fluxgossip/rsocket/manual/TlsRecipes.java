@@ -43,7 +43,7 @@ final class TlsRecipes {
         // docs begin
         keys.replace(old, fresh); // accepted
         keys.replace(fresh, old); // used
-        keys.replace(fresh); // new connections with the old key are refused
+        keys.replace(fresh); // connections with the old key end within 2 s
         // docs end
     }
 }

@@ -281,20 +281,20 @@ class WritingPagesTest extends PageExamples {
     void storedTopicIsDropped() {
         MemoryStorage disks = new MemoryStorage(1);
         // docs begin
-        TopicSpec<String, String> orders =
-                TopicSpec.of("orders", Codec.utf8(), Codec.utf8()).durable(Fsync.eachWrite());
+        TopicSpec<String, String> prices =
+                TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).durable(Fsync.every(ofSeconds(1)));
         // docs end
         cluster.add("d", settings -> settings.storage(disks))
-                .topic(orders)
-                .put("o-1", "tea")
+                .topic(prices)
+                .put("tea", "4.50")
                 .subscribe();
         pass(ofSeconds(5));
         cluster.crash("d");
         GossipNode node = cluster.restart("d", settings -> settings.storage(disks));
-        assertThat(node.storedTopics()).containsExactly("orders");
+        assertThat(node.storedTopics()).containsExactly("prices");
 
         // docs begin
-        Mono<Void> cleanUp = node.dropTopic("orders");
+        Mono<Void> cleanUp = node.dropTopic("prices");
         // docs end
 
         assertThat(elementsOf(cleanUp.then(Mono.fromSupplier(node::storedTopics))))

@@ -123,7 +123,7 @@ class GuideExampleTest {
         List<String> lines = found("```yaml\n[^`]*?fluxgossip:\n(.*?)\n\\w", page);
         assertThat(lines).hasSize(1);
         assertThat(found("([a-z-]+): ", String.join(" ", lines)))
-                .hasSize(3)
+                .hasSize(2)
                 .allSatisfy(setting -> assertThat(settings).contains("| `" + setting + "` |"));
     }
 

@@ -1,11 +1,13 @@
-package io.fluxgossip.rsocket.secret;
+package io.fluxgossip.rsocket.admission;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Hello;
+import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.wire.Frame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Both nodes send a <i>challenge</i>. It contains a <i>commitment</i>: the SHA-256 of 32 new random bytes, the
  *       <i>opening</i>, and of the node's generation and name.
  *   <li>Both send a <i>proof</i>: an HMAC with the key over both challenges, which include the protocol versions, over
- *       the direction and, with TLS, over both certificates. The node that has dialled (opened the connection) proves
+ *       the direction, and over both certificates of TLS. The node that has dialled (opened the connection) proves
  *       first, so that a stranger who connects receives nothing with which keys could be guessed.
  *   <li>Both send their identity in the hello, together with the opening. The peer recomputes the commitment, and so
  *       knows that the proof was made for this identity.
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The certificates replace a TLS exporter (RFC 5705, RFC 9266), which Java provides to applications only from
  * version 25 on. They have the same effect: an attacker in the middle has another certificate than the member, so a
  * forwarded proof is invalid.
- *
- * @hidden
  */
 public final class MutualProof {
 
@@ -40,6 +40,8 @@ public final class MutualProof {
     private static final byte DIALLER_ROLE = 1;
 
     private static final byte LISTENER_ROLE = 2;
+
+    private static final SecureRandom RANDOM = Hashes.random();
 
     private final Keyring keyring;
     private final boolean dialled;
@@ -53,7 +55,7 @@ public final class MutualProof {
     /**
      * The key that the dialling node has used, which both proofs must use; null before that, or after a wrong proof.
      */
-    private @Nullable SecretKey key;
+    private volatile @Nullable SecretKey key;
 
     /** Whether the peer has proved that it knows a key. */
     private boolean isPeerVerified;
@@ -68,8 +70,19 @@ public final class MutualProof {
         this.keyring = keyring;
         this.dialled = dialled;
         this.binding = binding;
-        this.opening = keyring.nonce();
+        this.opening = nonce();
         this.ownChallenge = new Frame.Challenge(Hello.PROTOCOL, commitment(opening, self));
+    }
+
+    /** Seeds the random generator, which may block and must not happen on an event loop. */
+    public static void prepare() {
+        Bytes unused = nonce();
+    }
+
+    private static Bytes nonce() {
+        byte[] bytes = new byte[Frame.HASH_BYTES];
+        RANDOM.nextBytes(bytes);
+        return Bytes.wrap(bytes);
     }
 
     private static Bytes commitment(Bytes opening, NodeId node) {
@@ -96,7 +109,7 @@ public final class MutualProof {
      * peer, and uses the same key.
      */
     public Frame.Proof proof() {
-        SecretKey used = dialled ? keyring.proofKey() : key;
+        SecretKey used = dialled ? keyring.keys().get(0) : key;
         key = Objects.requireNonNull(used, "the side that dialled proves first");
         return new Frame.Proof(mac(used, dialled));
     }
@@ -131,6 +144,12 @@ public final class MutualProof {
 
     private static void put(Frame.Challenge challenge, ByteBuffer out) {
         out.putInt(challenge.protocol()).put(challenge.commitment().asByteBuffer());
+    }
+
+    /** Returns whether the key of the proofs is no longer in the keyring. Safe from any thread. */
+    public boolean isKeyWithdrawn() {
+        SecretKey used = key;
+        return used != null && !keyring.keys().contains(used);
     }
 
     /** Returns the random bytes of this node's commitment, which are sent with its hello. */

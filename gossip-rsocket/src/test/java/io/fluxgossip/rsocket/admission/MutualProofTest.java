@@ -1,9 +1,10 @@
-package io.fluxgossip.rsocket.secret;
+package io.fluxgossip.rsocket.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.NodeId;
+import io.fluxgossip.rsocket.secret.Keyring;
 import io.fluxgossip.rsocket.wire.Frame;
 import org.junit.jupiter.api.Test;
 

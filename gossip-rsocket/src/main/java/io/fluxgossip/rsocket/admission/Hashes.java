@@ -1,4 +1,4 @@
-package io.fluxgossip.rsocket.secret;
+package io.fluxgossip.rsocket.admission;
 
 import io.fluxgossip.model.Bytes;
 import java.security.GeneralSecurityException;
@@ -12,8 +12,6 @@ import javax.crypto.SecretKey;
  * algorithms.
  */
 final class Hashes {
-
-    static final String MAC = "HmacSHA256";
 
     private Hashes() {}
 
@@ -41,7 +39,7 @@ final class Hashes {
 
     static Bytes mac(SecretKey key, byte[] content) {
         try {
-            Mac mac = Mac.getInstance(MAC);
+            Mac mac = Mac.getInstance(key.getAlgorithm());
             mac.init(key);
             return Bytes.wrap(mac.doFinal(content));
         } catch (GeneralSecurityException missing) {
