@@ -100,7 +100,7 @@ class ArchitectureTest {
     static final ArchRule scaleDependsOnNoOtherPackage = dependsOnlyOn("scale");
 
     @ArchTest
-    static final ArchRule journalDependsOnlyOnJvm = dependsOnlyOn("journal", "jvm");
+    static final ArchRule journalDependsOnlyOnJvmAndLibraries = dependsOnlyOn("journal", "jvm", "libraries");
 
     @ArchTest
     static final ArchRule ledgerDependsOnlyOnJvm = dependsOnlyOn("ledger", "jvm");

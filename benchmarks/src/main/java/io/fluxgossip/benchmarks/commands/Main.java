@@ -12,6 +12,7 @@ import io.fluxgossip.benchmarks.events.EventTrial;
 import io.fluxgossip.benchmarks.events.StalledSubscriber;
 import io.fluxgossip.benchmarks.gossip.GossipTrial;
 import io.fluxgossip.benchmarks.jmh.JmhRuns;
+import io.fluxgossip.benchmarks.journal.DurableWrites;
 import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.FigureLine;
 import io.fluxgossip.benchmarks.jvm.Jvm;
@@ -420,6 +421,17 @@ public final class Main {
     void journal(@Option(names = "--quick", description = "Use 50,000 entries.") boolean quick, @Mixin Output out)
             throws IOException {
         out.write(journalTable(quick, 5, out.start()));
+    }
+
+    @Command(
+            description =
+                    "Measure writes that wait for the disk, and those of Redis if it is installed. Takes two minutes.")
+    void durable(
+            @Option(names = "--quick", description = "Measure each load for half a second.") boolean quick,
+            @Mixin Output out)
+            throws IOException {
+        out.write(
+                JournalTable.ofWrites(new DurableWrites(Duration.ofMillis(quick ? 500 : 8_000)).measure(out.start())));
     }
 
     private static String journalTable(boolean quick, int turns, Consumer<String> progress) throws IOException {

@@ -101,6 +101,7 @@ public final class GossipTrial {
         Map<Library, Map<Figure, Double>> results = new LinkedHashMap<>();
         for (Library library : Library.allNamed(
                 "flux",
+                "flux key",
                 "flux fast detection",
                 "serf",
                 "serf local",

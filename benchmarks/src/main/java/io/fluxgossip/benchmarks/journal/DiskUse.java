@@ -24,14 +24,14 @@ record DiskUse(double fileMegabytes, double writtenPerByte) {
     private static final int KEY_BYTES = 16;
     private static final Path COUNTERS = Path.of("/proc/self/io");
 
-    /** Fills a topic with default settings, and then overwrites random keys. */
+    /** Fills a topic that is synced each second, and then overwrites random keys. */
     static DiskUse measure(int keys, int entryBytes, int writesPerSecond, int seconds) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         try (DurableNodes files = new DurableNodes();
                 SimulatedCluster cluster =
                         SimulatedCluster.of(1, 1, node -> node.storage(AwaitedStorage.of(files.storage())))) {
             Topic<String, byte[]> topic = cluster.node("n1")
-                    .topic(TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable());
+                    .topic(TopicSpec.of("t", Codec.utf8(), Codec.bytes()).durable(DurableNodes.BATCHED));
             IntConsumer write = key -> {
                 byte[] value = new byte[entryBytes - KEY_BYTES];
                 random.nextBytes(value);

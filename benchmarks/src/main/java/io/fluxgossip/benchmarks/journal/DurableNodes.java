@@ -6,6 +6,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.Fsync;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.storage.Storage;
@@ -30,13 +31,15 @@ final class DurableNodes implements AutoCloseable {
 
     private static final int MAX_KEYS = 4_000_000;
 
+    static final Fsync BATCHED = Fsync.every(Duration.ofSeconds(1));
+
     static final TopicSpec<String, String> PLAIN =
             TopicSpec.of("plain", Codec.utf8(), Codec.utf8()).maxKeys(MAX_KEYS).maxBytes(Long.MAX_VALUE);
 
     static final TopicSpec<String, String> DURABLE = TopicSpec.of("durable", Codec.utf8(), Codec.utf8())
             .maxKeys(MAX_KEYS)
             .maxBytes(Long.MAX_VALUE)
-            .durable();
+            .durable(BATCHED);
 
     /** Random bytes that make a value of 64 characters in Base64, so that the file cannot compress it much. */
     private static final int VALUE_BYTES = 48;
@@ -120,6 +123,10 @@ final class DurableNodes implements AutoCloseable {
 
     long fileBytes(String name) throws IOException {
         return Files.size(directory.resolve(name + ".mv"));
+    }
+
+    Path directory() {
+        return directory;
     }
 
     Storage storage() {

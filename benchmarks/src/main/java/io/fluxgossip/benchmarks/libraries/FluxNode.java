@@ -16,6 +16,7 @@ import io.fluxgossip.model.Dissemination;
 import io.fluxgossip.model.MemberStatus;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.rsocket.RSocketGossip;
+import io.fluxgossip.rsocket.secret.Keyring;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,12 @@ final class FluxNode implements Node {
     /** Starts a node with the default settings and mutual TLS. */
     static FluxNode withTls(int number, int port) {
         RSocketGossip secured = RSocketGossip.cluster(NAME).tls(new Certificates().tls("node-" + number));
+        return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
+    }
+
+    /** Starts a node with the default settings and a cluster key. */
+    static FluxNode withKey(int number, int port) {
+        RSocketGossip secured = RSocketGossip.cluster(NAME).secret(Keyring.of("the cluster key of a benchmark"));
         return new FluxNode(secured, number, port, Mode.sync(), Dissemination.auto(), node -> node);
     }
 

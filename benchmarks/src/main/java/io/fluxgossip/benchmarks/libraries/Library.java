@@ -92,6 +92,11 @@ public record Library(
     /** The systems and settings that only the clusters with many writers measure. */
     private static final List<Library> OF_MANY_WRITERS = List.of(
             new Library(
+                    "flux key",
+                    "a cluster key, which encrypts",
+                    null,
+                    (number, port) -> FluxNode.withKey(number, port)),
+            new Library(
                     "flux fast detection",
                     "`Detection.probing().every(ofMillis(300))`",
                     null,
