@@ -1,5 +1,6 @@
 package io.fluxgossip.codec;
 
+import java.util.Objects;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,7 +72,7 @@ class JsonUpdatesAndKeysTest {
         Topic<String, T> typed = cluster.node("n2").topic(TopicSpec.of("t", Codec.utf8(), codec(type)));
         texts.put("k", json(stored)).block();
         cluster.advance(ofSeconds(2));
-        typed.update("k", value -> value == null ? null : change.apply(value)).block();
+        typed.update("k", value -> change.apply(Objects.requireNonNull(value))).block();
         cluster.advance(ofSeconds(2));
         return texts.get("k");
     }

@@ -85,10 +85,10 @@ final class LifecycleChecks {
     private final IdentityHashMap<NodeRun, Duration> lastActive = new IdentityHashMap<>();
 
     /** The nodes that each node has had among its members. */
-    private final Map<NodeRun, Set<NodeRun>> everMet = new IdentityHashMap<>();
+    private final IdentityHashMap<NodeRun, Set<NodeRun>> everMet = new IdentityHashMap<>();
 
     /** The number of calls and crashes that have ended each node. */
-    private final Map<NodeRun, Integer> endings = new IdentityHashMap<>();
+    private final IdentityHashMap<NodeRun, Integer> endings = new IdentityHashMap<>();
 
     private boolean faulty;
 

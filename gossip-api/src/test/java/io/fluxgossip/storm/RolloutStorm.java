@@ -77,7 +77,7 @@ public final class RolloutStorm implements LongConsumer {
         Run(SimulatedCluster cluster, SplittableRandom random) {
             this.cluster = cluster;
             this.random = random;
-            fault = Fault.values()[random.nextInt(Fault.values().length)];
+            fault = List.of(Fault.values()).get(random.nextInt(Fault.values().length));
             hasBystanders = random.nextInt(3) == 0;
             Mode mode = random.nextInt(3) == 0 ? Mode.async(ofMinutes(1)) : Mode.sync();
             spec = TopicSpec.of("articles", Codec.utf8(), Codec.utf8()).mode(mode);
@@ -178,7 +178,7 @@ public final class RolloutStorm implements LongConsumer {
                 ready.forEach(held -> assertThat(held.join())
                         .as("what an instance holds when it is ready despite %s", fault)
                         .containsAllEntriesOf(values));
-                atReadiness.removeAll(ready);
+                atReadiness.removeIf(CompletableFuture::isDone);
                 while (old.size() > instances - (fresh.size() - atReadiness.size())) {
                     stop(cluster.node(old.remove()));
                 }
