@@ -132,7 +132,7 @@ public final class LibraryMember implements Member {
 
     @Override
     public void leave() {
-        node.leave().subscribe();
+        node.leave().onErrorComplete().subscribe();
     }
 
     @Override

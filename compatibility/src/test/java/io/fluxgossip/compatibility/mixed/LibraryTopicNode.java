@@ -89,7 +89,7 @@ public final class LibraryTopicNode implements TopicNode {
 
     @Override
     public void close(Runnable closed) {
-        node.topic(spec).leave().subscribe(null, null, closed);
+        node.topic(spec).leave().onErrorComplete().subscribe(null, null, closed);
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class LibraryTopicNode implements TopicNode {
 
     @Override
     public void leave() {
-        node.leave().subscribe();
+        node.leave().onErrorComplete().subscribe();
     }
 
     @Override
