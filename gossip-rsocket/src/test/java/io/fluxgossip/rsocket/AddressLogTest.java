@@ -3,17 +3,13 @@ package io.fluxgossip.rsocket;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.LogLines;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node logs about its address. */
 class AddressLogTest {
-
-    private static final TopicSpec<String, String> FLAGS = TopicSpec.of("flags", Codec.utf8(), Codec.utf8());
 
     private final LogLines log = LogLines.ofAllLevels();
 
