@@ -9,7 +9,7 @@ import io.fluxgossip.benchmarks.libraries.Library;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.api.reactive.RedisReactiveCommands;
+import io.lettuce.core.api.async.RedisAsyncCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,8 +132,8 @@ public final class DurableWrites {
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
-                RedisReactiveCommands<String, String> redis = Mono.fromCallable(
-                                () -> client.connect().reactive())
+                RedisAsyncCommands<String, String> redis = Mono.fromCallable(
+                                () -> client.connect().async())
                         .retryWhen(Retry.fixedDelay(100, Duration.ofMillis(100))
                                 .scheduler(Schedulers.boundedElastic())
                                 .filter(RedisConnectionException.class::isInstance))
@@ -142,7 +142,7 @@ public final class DurableWrites {
                 return run(
                         callers + " callers, Redis",
                         server.toHandle(),
-                        calls(callers, write -> redis.set(key(write), VALUE)));
+                        calls(callers, write -> Mono.fromCompletionStage(redis.set(key(write), VALUE))));
             } finally {
                 server.destroyForcibly().onExit().join();
             }

@@ -26,7 +26,7 @@ final class TopicsCommand extends ObserverCommand {
                         LinkedHashMap::new,
                         Collectors.toList()));
         out.table(
-                groups.values().stream().map(group -> row(group, observed, out)).toList(),
+                groups.values().stream().map(group -> row(group, observed)).toList(),
                 "name",
                 "kind",
                 "mode",
@@ -37,7 +37,7 @@ final class TopicsCommand extends ObserverCommand {
         return 0;
     }
 
-    private static ObjectNode row(List<TopicInfo> reports, ObservedCluster observed, Output out) {
+    private static ObjectNode row(List<TopicInfo> reports, ObservedCluster observed) {
         TopicInfo largest = Collections.max(reports, Comparator.comparingLong(TopicInfo::keys));
         ObjectNode row = Output.row()
                 .put("name", largest.name())
