@@ -50,7 +50,7 @@ final class TlsErrorText {
         if (hasCause(failure, NotSslRecordException.class)) {
             return "it answers in another protocol than TLS";
         }
-        return isClosedByPeer(failure) ? "the peer ended the handshake" : "TLS failed: " + text;
+        return "TLS failed: " + text;
     }
 
     /** Whether the failure or one of its causes is an {@link SSLException}. */

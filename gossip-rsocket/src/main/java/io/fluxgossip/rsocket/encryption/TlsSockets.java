@@ -202,7 +202,10 @@ public final class TlsSockets implements Encryption {
             slot.dispose();
             if (!done.isSuccess()) {
                 context.pipeline().addFirst(new GracefulClose());
-                refused.accept(TlsErrorText.of(done.cause()));
+                // A member that no longer needs its connection closes it, which is no refusal.
+                if (!TlsErrorText.isClosedByPeer(done.cause())) {
+                    refused.accept(TlsErrorText.of(done.cause()));
+                }
             }
         });
         context.pipeline().replace(TlsDetector.class, "tls", handler);
