@@ -217,7 +217,7 @@ class ObserverCommandsTest {
     @Test
     @Tag("long")
     void failedMembersAreListedOnRequest() {
-        nodes.get(1).close();
+        nodes.get(1).dispose();
         nodes.get(0).members().ofType(MemberEvent.Failed.class).blockFirst(LIMIT.multipliedBy(3));
 
         assertThat(run("members").out()).hasLineCount(2);
@@ -379,7 +379,7 @@ class ObserverCommandsTest {
         Path key = Files.writeString(folder.resolve("key"), "0123456789abcdef0123456789abcdef");
         Address seed = nodes.get(0).address();
         assertFails(execute(new StringWriter(), "members --seed " + seed), 1, "belongs to cluster 'gossip'");
-        assertFails(run("members --secret-file " + key), 1, "has a cluster key");
+        assertFails(run("members --secret-file " + key), 1, "has neither a key");
         assertFails(run("members --name b"), 1, "an observer needs a name of its own");
         nodes.get(0).close();
         assertFails(run("members"), 1, "Connection refused");
