@@ -13,6 +13,7 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.secret.Keyring;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -106,7 +107,7 @@ class ClosedByDefaultTest {
 
     @Test
     void proxyBetweenNodesWithAKeyReadsNothing() throws IOException {
-        StringBuffer seen = new StringBuffer();
+        ByteArrayOutputStream seen = new ByteArrayOutputStream();
         GossipNode member = start(keyed().name("confidential-member"));
         try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             GossipNode reader = start(keyed().observer().seeds(Seeds.fixed("127.0.0.1:" + proxy.getLocalPort())));
@@ -120,16 +121,16 @@ class ClosedByDefaultTest {
             }
         }
 
-        assertThat(seen).isNotEmpty().doesNotContain("confidential", "shop");
+        assertThat(seen.toString(StandardCharsets.ISO_8859_1)).isNotEmpty().doesNotContain("confidential", "shop");
     }
 
-    private static void forward(Socket from, Socket to, StringBuffer seen) {
+    private static void forward(Socket from, Socket to, ByteArrayOutputStream seen) {
         byte[] buffer = new byte[4_096];
         try {
             for (int count = from.getInputStream().read(buffer);
                     count > 0;
                     count = from.getInputStream().read(buffer)) {
-                seen.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                seen.write(buffer, 0, count);
                 to.getOutputStream().write(buffer, 0, count);
             }
         } catch (IOException closed) {
