@@ -13,7 +13,10 @@ import reactor.core.publisher.Mono;
  */
 public interface MergingTopic<K, V> extends ReadableTopic<K, V> {
 
-    /** Merges a value with the current one by the function of the topic, and writes the result. */
+    /**
+     * Merges a value with the current one by the function of the topic. If the topic is {@code owned()} or {@code
+     * expiring}, only this node's own value is changed, so that the values of each node end by themselves.
+     */
     Mono<Version> merge(K key, V value);
 
     /** Writes a value that replaces what this node holds. Concurrent values of other nodes are merged with it. */
@@ -25,12 +28,15 @@ public interface MergingTopic<K, V> extends ReadableTopic<K, V> {
      *
      * @param change receives null if there is no value, and returns null to remove it. May be called several times, on
      *     the thread that subscribes or on one of the node
-     * @return emits the version of the write; completes empty if there was no value and the function returned none
+     * @return emits the version of the write; completes empty if there was no value and the function returned none. If
+     *     it returns the only value unchanged, nothing is written, and the version is that of the value
      */
     Mono<Version> update(K key, Function<@Nullable V, @Nullable V> change);
 
     /**
      * Removes the value that this node holds. Concurrent values of other nodes stay.
+     * Before the topic is {@link #ready()}, the call removes what has arrived, waits for 30 s at most, and then
+     * removes the rest.
      *
      * @return emits the version of the write; completes empty if there is no value
      */

@@ -22,6 +22,8 @@ public interface SetTopic<K, E> extends ReadableTopic<K, Set<E>> {
 
     /**
      * Removes an element. If another node adds it at the same time, it stays.
+     * Before the topic is {@link #ready()}, the call removes what has arrived, waits for 30 s at most, and then
+     * removes the rest.
      *
      * @return emits the version of the write; completes empty if this node does not hold the element
      */

@@ -24,12 +24,15 @@ public interface SiblingsTopic<K, V> extends ReadableTopic<K, List<V>> {
      *
      * @param change receives an empty list if there is no value, and returns null to remove the key. May be called
      *     several times, on the thread that subscribes or on one of the node
-     * @return emits the version of the write; completes empty if there was no value and the function returned none
+     * @return emits the version of the write; completes empty if there was no value and the function returned none. If
+     *     it returns the only value unchanged, nothing is written, and the version is that of the value
      */
     Mono<Version> update(K key, Function<List<V>, @Nullable V> change);
 
     /**
      * Removes the values that this node holds.
+     * Before the topic is {@link #ready()}, the call removes what has arrived, waits for 30 s at most, and then
+     * removes the rest.
      *
      * @return completes without a version if there is none
      */

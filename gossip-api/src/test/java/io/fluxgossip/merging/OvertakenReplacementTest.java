@@ -16,9 +16,7 @@ import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Internals;
-import io.fluxgossip.fixtures.SlowSlices;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.protocol.merge.MergedTopic;
 import io.fluxgossip.protocol.store.Capacity;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -124,12 +122,12 @@ class OvertakenReplacementTest {
         List<SiblingsTopic<String, String>> all = withTheDeleteAhead(SESSIONS);
 
         all.get(2)
-                .update("user-0", held -> held.isEmpty() ? "default" : held.get(0))
+                .update("user-0", held -> held.isEmpty() ? "default" : "seen " + held.get(0))
                 .block();
         cluster.runUntilConverged();
 
         assertThat(removals).isEmpty();
-        assertThat(all.get(0).get("user-0")).containsExactlyInAnyOrder("renewed", "login");
+        assertThat(all.get(0).get("user-0")).containsExactlyInAnyOrder("renewed", "seen login");
     }
 
     @Test
@@ -260,14 +258,14 @@ class OvertakenReplacementTest {
     }
 
     @Test
-    void restartedNodeDelaysOnlyTheUpdateOfARemovedKeyAndDoesNotUndoTheRemoval() {
+    void restartedNodeDelaysNoUpdateAndDoesNotUndoARemoval() {
         List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
         SiblingsTopic<String, String> restarted =
                 restartedAfterTwoHours(() -> all.get(0).remove("user-0").block());
         cluster.bandwidth("n4", 12_500);
         writeBacklog(all.get(3));
         cluster.advance(ofSeconds(2));
-        assertThat(restarted.containsKey("user-0")).as("the delete waits").isTrue();
+        assertThat(restarted.containsKey("user-0")).isFalse();
 
         CompletableFuture<Version> ofRemoved =
                 restarted.update("user-0", held -> "seen " + held).toFuture();
@@ -278,36 +276,11 @@ class OvertakenReplacementTest {
                 .toFuture();
 
         assertThat(cluster.runUntil(others::isDone)).isLessThan(ofSeconds(3));
-        assertThat(cluster.runUntil(ofRemoved::isDone)).isLessThan(ofSeconds(31));
+        assertThat(ofRemoved).isCompleted();
 
         cluster.runUntilConverged();
         assertThat(all.get(0).get("user-0")).containsExactly("seen []");
         assertThat(all.get(0).get("user-1")).containsExactly("seen");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {4, 100})
-    void updateThatWaitsForAWithheldDeleteIsNotOvertakenByALaterWrite(int secondsOfCatchUp) {
-        List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
-        SiblingsTopic<String, String> restarted = restartedAfterTwoHours(() ->
-                all.get(0).remove("user-0").then(all.get(0).remove("user-2")).block());
-        cluster.bandwidth("n4", 1_000_000 / secondsOfCatchUp);
-        writeBacklog(all.get(3));
-        cluster.advance(ofSeconds(2));
-        assertThat(restarted.snapshot()).as("the deletes wait").containsKeys("user-0", "user-2");
-
-        CompletableFuture<Void> written = Mono.when(
-                        restarted.update("user-0", held -> "first"),
-                        restarted.remove("user-0"),
-                        restarted.update("user-2", held -> "first"),
-                        restarted.put("user-2", "second"))
-                .toFuture();
-        cluster.runUntil(written::isDone);
-        cluster.runUntilConverged();
-
-        assertThat(written).isCompleted();
-        assertThat(all.get(0).containsKey("user-0")).isFalse();
-        assertThat(all.get(0).get("user-2")).containsExactly("second");
     }
 
     /** The second write no longer names the cell of the departed writer, so it does not replace that by itself. */
@@ -361,25 +334,6 @@ class OvertakenReplacementTest {
         names.forEach(key -> meanwhile.accept(all, key));
         cluster.advance(ofMinutes(2));
         return cluster.restart("n3", settings).topic(SESSIONS.durable());
-    }
-
-    @Test
-    void topicThatIsClosedWhileItAppliesWithheldDeletesReturnsItsBudgetOnce() {
-        int keys = 4 * MergedTopic.CLEANUP_BATCH_SIZE;
-        SiblingsTopic<String, String> restarted = restartedWithKeys(
-                keys,
-                (all, key) -> all.get(key.hashCode() % 2).remove(key).block(),
-                node -> node.heapBudget(100_000_000).timers(new SlowSlices(cluster.scheduler(), 5_000)));
-        Capacity capacity = Internals.replicaOf(restarted).capacity();
-        restarted.ready().subscribe(null, closed -> {});
-        cluster.runUntil(() -> restarted.size() < keys);
-
-        cluster.runUntil(restarted.leave().toFuture()::isDone);
-        int keysWhenClosed = restarted.size();
-        cluster.advance(ofMinutes(1));
-
-        assertThat(restarted.size()).isEqualTo(keysWhenClosed).isGreaterThan(USERS);
-        assertThat(capacity.occupancy().heapBytes()).isZero();
     }
 
     @Test

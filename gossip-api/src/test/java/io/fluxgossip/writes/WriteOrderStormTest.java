@@ -252,6 +252,14 @@ class WriteOrderStormTest {
             };
         }
 
+        /**
+         * A removal applies in its turn, but completes only when the topic is ready, which it never is during the
+         * check.
+         */
+        private Mono<?> withoutWaitForReadiness(Mono<?> removal) {
+            return delay == Delay.BUSY_LOOP ? removal : Mono.fromRunnable(removal.onErrorComplete()::subscribe);
+        }
+
         private Mono<?> toCounterOrSet(String element, int number) {
             return switch (random.nextInt(3)) {
                 case 0 -> {
@@ -264,7 +272,7 @@ class WriteOrderStormTest {
                 }
                 default -> {
                     elements.remove(element);
-                    yield node.topic(SETS).remove("k", element);
+                    yield withoutWaitForReadiness(node.topic(SETS).remove("k", element));
                 }
             };
         }
@@ -278,7 +286,7 @@ class WriteOrderStormTest {
                 }
                 case 1 -> {
                     siblings.remove(key);
-                    yield topic.remove(key);
+                    yield withoutWaitForReadiness(topic.remove(key));
                 }
                 default -> {
                     siblings.merge(key, value, String::concat);

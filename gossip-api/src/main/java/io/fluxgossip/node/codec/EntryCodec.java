@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.util.Logger;
@@ -187,12 +188,27 @@ public final class EntryCodec<K, V> {
         return encode("value", parts.values(), value, key);
     }
 
-    /** Encodes the result of an update. JSON keeps the stored properties that this version does not know. */
+    /** Encodes the result of an update; see {@link #keepUnknown}. */
     public Bytes encodeUpdate(Entry stored, V value) {
-        Bytes updated = encodeValue(stored.key(), value);
-        return parts.values() instanceof Codecs.Json<V> codec
-                ? codec.json().keepUnknown(bytesOf(stored), updated)
-                : updated;
+        return keepUnknown(parts.values(), bytesOf(stored), encodeValue(stored.key(), value));
+    }
+
+    /** Adds to an updated JSON value the stored properties that this version does not know. */
+    public static Bytes keepUnknown(Codec<?> codec, Bytes stored, Bytes updated) {
+        return codec instanceof Codecs.Json<?> json ? json.json().keepUnknown(stored, updated) : updated;
+    }
+
+    /**
+     * Returns whether the function of an update has returned its argument without changing it in place. A new object
+     * with equal bytes is a change: its caller wants that value, whatever other nodes have written meanwhile.
+     *
+     * @param original decodes the argument again
+     */
+    @SuppressWarnings("ReferenceEquality")
+    public <T> boolean isUnchanged(Codec<T> codec, @Nullable T argument, T result, Supplier<@Nullable T> original) {
+        return result == argument
+                && encode("value", codec, result)
+                        .equals(encode("value", codec, Objects.requireNonNull(original.get())));
     }
 
     /** Encodes an object with any codec; {@code role} names it in an error, such as "value" or "element". */

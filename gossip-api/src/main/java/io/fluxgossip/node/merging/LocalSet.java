@@ -31,7 +31,7 @@ record LocalSet<K, E>(CellTopic<K, Set<E>> topic, Codec<E> elements) implements 
 
     @Override
     public Mono<Version> remove(K key, E element) {
-        return topic.cells().write(key, () -> encode(element), MergedTopic::remove);
+        return topic.cells().remove(key, () -> encode(element));
     }
 
     @Override

@@ -87,8 +87,12 @@ public final class MergingTopicFactory {
             return new LocalSiblings<>(topic, siblings.values());
         }
         if (values instanceof MergedCodecs.Merged<?> merged) {
-            return new LocalMerging<>(topic, merged.merge());
+            return withFunction(topic, merged);
         }
         return new LocalCounter<>(topic);
+    }
+
+    private static <K, V> LocalMerging<K, V> withFunction(CellTopic<K, V> topic, MergedCodecs.Merged<V> merged) {
+        return new LocalMerging<>(topic, merged.values(), merged.merge());
     }
 }

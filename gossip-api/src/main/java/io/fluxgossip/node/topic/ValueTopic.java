@@ -171,6 +171,9 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
                     key, codec.encodeValue(key, newValue), codec.parts().lease(), isUnchanged));
         }
         ownership.checkUpdateOf(held);
+        if (codec.isUnchanged(codec.parts().values(), oldValue, newValue, () -> codec.decodeValue(held))) {
+            return null; // Writing it again would undo a write of another node that is on its way.
+        }
         return TopicWriter.Attempt.of(
                 PendingWrite.thatKeepsLease(key, codec.encodeUpdate(held, newValue), isUnchanged));
     }

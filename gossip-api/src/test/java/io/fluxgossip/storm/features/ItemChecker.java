@@ -184,23 +184,18 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
             result = mayHaveEnded(instance, write)
                     || effect(write).carried.stream()
                             .allMatch(item -> items.contains(item)
-                                    || removersOf(instance, write, item)
+                                    || removersOf(write, item)
                                             .anyMatch(later -> hasCarried(instance, items, later, known)));
             known.put(write, result);
         }
         return result;
     }
 
-    private Stream<Write> removersOf(Instance instance, Write write, String item) {
-        // A merge writes a cell that replaces "all cells of the key that its writer held", and "a writer deletes its
-        // replaced cell at once if that has an owner or a lifetime". So the merged items end with the merge.
+    private Stream<Write> removersOf(Write write, String item) {
         return writesOf(write.key)
                 .filter(later -> effect(later).possibly.contains(write))
                 .filter(later -> effect(later).removed.contains(item)
-                        || effect(later).possiblyRemoved.contains(item)
-                        || (action == Action.WRITE_MERGED
-                                && effect(later).carried.contains(item)
-                                && mayHaveEnded(instance, later)));
+                        || effect(later).possiblyRemoved.contains(item));
     }
 
     /**
