@@ -79,15 +79,22 @@ public record Entry(
         return lease != null && lease.owned();
     }
 
-    /** Whether readers see the value: the entry has one, and is not owned by a node that is considered down. */
+    /**
+     * Whether readers see the value: the entry has one, and its lease is not {@linkplain Lease#orphaned() orphaned}.
+     */
     public boolean isShown() {
         return value != null && (lease == null || !lease.orphaned());
     }
 
-    /** Returns a copy of an owned entry that records whether its owner is considered down. */
+    /** Returns a copy of an entry with a lease that is hidden from readers, or shown again. */
     public Entry orphaned(boolean gone) {
         return new Entry(
                 key, value, timestamp, origin, Objects.requireNonNull(lease).orphaned(gone), seenMillis);
+    }
+
+    /** Returns a copy with another lease. */
+    public Entry withLease(Lease other) {
+        return new Entry(key, value, timestamp, origin, other, seenMillis);
     }
 
     /** Whether the writer did not know of this earlier write to the same key. */

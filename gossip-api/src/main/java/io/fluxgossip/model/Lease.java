@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param endMillis for a held value, the time at which it expires, by the clock of the node that holds it; for a value
  *     in a message, its remaining lifetime
  * @param owned whether the value expires when its owner fails, leaves or restarts
- * @param orphaned whether the node that holds the value considers the owner down; always false in a message
+ * @param orphaned whether the node that holds the value hides it, because it considers the owner down, or because the
+ *     lifetime has ended by a clock that no member has confirmed; always false in a message
  */
 public record Lease(long ttlMillis, long endMillis, boolean owned, boolean orphaned) {
 

@@ -9,7 +9,6 @@ import io.fluxgossip.node.health.HealthMonitor;
 import io.fluxgossip.node.journal.JournalContent;
 import io.fluxgossip.node.journal.JournalWriter;
 import io.fluxgossip.node.journal.OpenedJournal;
-import io.fluxgossip.node.journal.OutdatedTopics;
 import io.fluxgossip.node.journal.SharedAllowance;
 import io.fluxgossip.node.journal.StoredTopics;
 import io.fluxgossip.node.journal.WatchedJournal;
@@ -20,7 +19,6 @@ import io.fluxgossip.node.pipeline.JournalBarrier;
 import io.fluxgossip.protocol.GossipCore;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.storage.Storage;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -72,7 +70,6 @@ final class DurableTopics {
      */
     private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
 
-    private final OutdatedTopics outdatedTopics = new OutdatedTopics();
     private final boolean hasStoredEntries;
 
     /** How the journal has lost records; null if it has not, or all open topics have been refilled since. */
@@ -218,7 +215,7 @@ final class DurableTopics {
     void beforeOpen(TopicConfig config, @Nullable JournalContent content) {
         assert loop.isWithin();
         if (content != null) {
-            content.prepareForOpening(loop.now(), config.limits());
+            content.prepareForOpening(config.limits());
         }
     }
 
@@ -243,7 +240,6 @@ final class DurableTopics {
                 writer.startAfter(previousWriter, content);
             } else if (content != null) {
                 writer.continueRestoredGeneration(content);
-                outdatedTopics.onRestored(config, content, loop.clockMillis());
             }
             writers.put(config.name(), writer);
             if (content != null && !content.isWhole()) {
@@ -286,21 +282,6 @@ final class DurableTopics {
         }
     }
 
-    /** Warns of old stored topics, unless this node has begun its cluster, in which they are the last copy. */
-    void warnOfOutdated(boolean hasFoundCluster) {
-        assert loop.isWithin();
-        Map<String, Duration> outdated =
-                outdatedTopics.poll(loop.clockMillis(), () -> core.queryOwnAbsence(loop.now()));
-        if (hasFoundCluster && !outdated.isEmpty()) {
-            LOG.warn(
-                    "{} has joined a cluster with topics that it stored longer than tombstoneTtl ago: {}. If all nodes"
-                            + " were stopped for that time, the volumes are intact: keep them. If other members kept"
-                            + " running, values that they deleted meanwhile may return: check these topics",
-                    loop.id().name(),
-                    outdated);
-        }
-    }
-
     /**
      * Finishes the writer of a topic that has been closed. Its last writes are still stored; if that fails, the node's
      * health shows it for a minute.
@@ -312,7 +293,7 @@ final class DurableTopics {
         unrefilled.remove(topic);
         JournalWriter writer = writers.remove(topic);
         if (writer != null && storedTopics != null) {
-            storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor());
+            storedTopics.onTopicClosed(topic, lastOrigin, writer.newCursor(), core.recordMillis(loop.now()));
             JournalWriter.FinalState end = writer.finish();
             closedWriters.put(topic, end);
             end.stored()
@@ -333,7 +314,6 @@ final class DurableTopics {
         if (writer != null) {
             writer.onUpdates(updates);
             changedWriters.add(writer);
-            outdatedTopics.onUpdates(topic, updates);
         }
     }
 

@@ -92,10 +92,11 @@ final class EndOfInput {
         if (!parts.context.physicalClock().isStepUndecided()) {
             parts.topics.all().forEach(topic -> topic.onClockStepDecided(sleptMillis));
         }
+        parts.topics.all().forEach(topic -> topic.onClockChecked(/* hasSlept= */ sleptMillis > 0));
         if (sleptMillis > 0) {
             parts.topics.all().forEach(topic -> topic.expireDue(0));
         }
-        parts.topics.all().forEach(OpenTopic::onClockChecked);
+
         parts.histories.beginNewIfNeeded();
     }
 

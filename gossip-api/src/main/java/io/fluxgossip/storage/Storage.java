@@ -80,7 +80,7 @@ public interface Storage {
      * A part of a topic, in the form in which it is sent to peers.
      *
      * @param generation the records of one generation hold all of a topic, when the ones before it are forgotten
-     * @param writtenMillis by the node's clock, in milliseconds since the epoch: values with a time to live have
+     * @param writtenMillis in cluster time, in milliseconds since the epoch: values with a time to live have
      *     aged since
      */
     record JournalRecord(long generation, long writtenMillis, Message.State state) {

@@ -99,7 +99,9 @@ class ReceiptsTest {
     @Test
     void refusalByFullMemberIsReportedWithoutWaitingForTimeout() {
         List<Topic<String, String>> topics = new ArrayList<>();
-        cluster.nodes().forEach(node -> topics.add(node.topic(node.id().name().equals("n2") ? SPEC.maxKeys(1) : SPEC)));
+        cluster.nodes()
+                .forEach(node -> topics.add(node.topic(
+                        node.id().name().equals("n2") ? SPEC.maxKeys(1).partial() : SPEC)));
         cluster.runUntilConverged();
         topics.get(0).put("first", "v").block();
         cluster.runUntilConverged();

@@ -91,7 +91,7 @@ class DepartedOwnersTest {
 
     @Test
     void droppedValuesReturnAsSoonAsThereIsRoomForThem() {
-        List<Topic<String, String>> topics = cluster.topics(SPEC.maxKeys(100));
+        List<Topic<String, String>> topics = cluster.topics(SPEC.maxKeys(100).partial());
         connect(topics.get(0), "a", 50);
         cluster.partition("n1");
         cluster.advance(ofMinutes(1));

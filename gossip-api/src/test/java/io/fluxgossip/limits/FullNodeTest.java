@@ -41,6 +41,9 @@ import reactor.core.publisher.Mono;
 class FullNodeTest {
 
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
+    /** Number of times that the limits of a topic apply to received entries, among four members. */
+    private static final int SHARES = 5;
+
     private static final String VALUE = "v".repeat(1_000);
 
     private UnaryOperator<NodeSpec> tuning = UnaryOperator.identity();
@@ -56,6 +59,11 @@ class FullNodeTest {
 
         Limit(String setting) {
             this.setting = setting;
+        }
+
+        /** Returns the limit, in values, with which a node accepts so many from other members. */
+        int toReceive(int values) {
+            return this == HEAP_BUDGET ? values : values / SHARES;
         }
     }
 
@@ -98,7 +106,7 @@ class FullNodeTest {
         fill(first, "k", 3_000);
         cluster.runUntilConverged();
 
-        Topic<String, String> small = restartWithRoomFor("n4", 1_000, limit, SPEC);
+        Topic<String, String> small = restartWithRoomFor("n4", limit.toReceive(1_000), limit, SPEC);
 
         assertThat(becomesReady(small)).isFalse();
         Health health = cluster.node("n4").currentHealth();
@@ -115,8 +123,8 @@ class FullNodeTest {
     void smallNodesThatAreCutOffTogetherAreReadyOnlyWhenTheLargerOnesHaveLeft() {
         fill(cluster.topics(SPEC).get(0), "k", 300);
         cluster.runUntilConverged();
-        restartWithRoomFor("n3", 100, Limit.MAX_KEYS, SPEC);
-        Topic<String, String> small = restartWithRoomFor("n4", 100, Limit.MAX_KEYS, SPEC);
+        restartWithRoomFor("n3", 100 / SHARES, Limit.MAX_KEYS, SPEC);
+        Topic<String, String> small = restartWithRoomFor("n4", 100 / SHARES, Limit.MAX_KEYS, SPEC);
         assertThat(becomesReady(small)).isFalse();
 
         cluster.partition("n3", "n4");
@@ -147,9 +155,9 @@ class FullNodeTest {
         Topic<String, String> first = cluster.topics(SPEC).get(0);
         fill(first, "k", 10);
         first.put("token", "v", Put.expiring(ofMinutes(3))).block();
-        Topic<String, String> small = restartWithRoomFor("n4", 10, Limit.MAX_KEYS, SPEC);
-
+        Topic<String, String> small = restartWithRoomFor("n4", 10 / SHARES, Limit.MAX_KEYS, SPEC);
         assertThat(becomesReady(small)).isFalse();
+
         cluster.advance(ofMinutes(2));
         assertThat(becomesReady(small)).isTrue();
     }
@@ -180,7 +188,8 @@ class FullNodeTest {
         cluster.advance(ofMinutes(1));
 
         assertThat(becomesReady(restartWithRoomFor("n4", 200, limit, SPEC))).isTrue();
-        assertThat(becomesReady(restartWithRoomFor("n4", 150, limit, SPEC))).isFalse();
+        assertThat(becomesReady(restartWithRoomFor("n4", limit.toReceive(150), limit, SPEC)))
+                .isFalse();
     }
 
     @Test
@@ -234,7 +243,7 @@ class FullNodeTest {
             fill(one.node("n1").topic(SPEC), "k", 300);
             List<CompletableFuture<Void>> ready = IntStream.range(0, joiners)
                     .mapToObj(i ->
-                            one.add("j" + i).topic(SPEC.maxKeys(100)).ready().toFuture())
+                            one.add("j" + i).topic(SPEC.maxKeys(25)).ready().toFuture())
                     .toList();
             one.advance(ofSeconds(20));
             if (crashes) {
@@ -261,7 +270,7 @@ class FullNodeTest {
     void joinerThatGainsRoomDoesNotWaitForACrashedMember() {
         fill(cluster.topics(SPEC).get(0), "k", 300);
         cluster.runUntilConverged();
-        Topic<String, String> small = restartWithRoomFor("n4", 100, Limit.MAX_KEYS, SPEC);
+        Topic<String, String> small = restartWithRoomFor("n4", 100 / SHARES, Limit.MAX_KEYS, SPEC);
         assertThat(becomesReady(small)).isFalse();
 
         cluster.crash("n1");
@@ -306,8 +315,11 @@ class FullNodeTest {
         TopicSpec<String, String> inLine =
                 TestNodes.SPEC.topology(Topology.line()).mode(Mode.async(Duration.ofMinutes(10)));
         try (SimulatedCluster line = SimulatedCluster.of(3, 1)) {
-            line.node("n2").topic(inLine.maxKeys(1)).put("middle", "v").block();
-            Topic<String, String> last = line.node("n3").topic(inLine.maxKeys(2));
+            line.node("n2")
+                    .topic(inLine.maxKeys(1).partial())
+                    .put("middle", "v")
+                    .block();
+            Topic<String, String> last = line.node("n3").topic(inLine.maxKeys(2).partial());
             last.put("brief", "v", Put.expiring(Duration.ofSeconds(10))).block();
             line.advance(Duration.ofSeconds(2));
             line.node("n1").topic(inLine).put("far", "v").block();
@@ -368,7 +380,7 @@ class FullNodeTest {
                     .forEach(i -> own.topics(spec).get(0).put("k" + i, "v").block(ofSeconds(5)));
             own.advance(ofSeconds(5));
 
-            Topic<String, String> small = own.add("n3").topic(spec.maxKeys(4));
+            Topic<String, String> small = own.add("n3").topic(spec.maxKeys(1));
             own.advance(ofSeconds(10));
             CompletableFuture<Void> ready = small.ready().toFuture();
             own.advance(ofMinutes(2));

@@ -108,6 +108,7 @@ class LimitsTest {
 
     @Test
     void fullTopicRefusesNewKeysButAcceptsUpdatesOfHeldKeys() {
+        cores.coreB.replica(TwoCores.TOPIC).capacity().setPartial(true);
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
             entries.add(entry("k" + i, "v", at(TwoCores.NOW) + i));
@@ -140,6 +141,7 @@ class LimitsTest {
     void topicAtByteLimitAcceptsOnlyWritesThatDoNotGrowIt() {
         Limits limits = Limits.DEFAULT.withMaxBytes(10);
         Replica replica = Replica.empty(TopicConfig.of(TwoCores.TOPIC).withLimits(limits), cores.b);
+        replica.capacity().setPartial(true);
         receive(replica, 1, "k", "1234");
         receive(replica, 2, "l", "1234");
         receive(replica, 3, "m", "");

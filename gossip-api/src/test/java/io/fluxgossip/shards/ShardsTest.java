@@ -105,8 +105,8 @@ class ShardsTest {
     @Test
     void nodeThatIsNotReadyGetsNoWork() {
         Topic<String, String> full = cluster.node("n1").topic(SPEC);
-        full.putAll(Map.of("a", "1", "b", "2")).block();
-        cluster.add("small").topic(SPEC.maxKeys(1));
+        full.putAll(Map.of("a", "longer than the limit", "b", "2")).block();
+        cluster.add("small").topic(SPEC.maxBytes(2));
         cluster.node("small").singleton("job").run(stop -> stop).subscribe();
         cluster.advance(ofSeconds(30));
         assertThat(holders()).isEmpty();
@@ -623,7 +623,8 @@ class ShardsTest {
 
     @Test
     void onlyCandidateSaysThatAnotherTopicKeepsItFromBecomingReady() {
-        cluster.node("n2").topic(SPEC).putAll(Map.of("a", "1", "b", "2")).block();
+        IntStream.range(0, 10)
+                .forEach(i -> cluster.node("n2").topic(SPEC).put("k" + i, "v").block());
         cluster.advance(ofSeconds(5));
         GossipNode node = cluster.node("n1");
         node.topic(SPEC.maxKeys(1));

@@ -253,12 +253,12 @@ class StaleAfterTest {
         start(3, number -> SPEC.tombstoneTtl(ofSeconds(10)));
         cluster.pause("n2", ofSeconds(90));
         topics.get(0).put("k", "v", Put.expiring(ofMinutes(1))).subscribe();
-        cluster.advance(ofSeconds(95));
+        cluster.runUntil(() -> topics.get(1).containsKey("k"));
+        assertThat(topics).extracting(topic -> topic.containsKey("k")).containsExactly(false, true, false);
+        cluster.advance(ofSeconds(5));
 
         List<Boolean> stale = watch(topics.get(0), Ack.holders());
         cluster.advance(JUST_OVER_LIMIT);
-
-        assertThat(topics).extracting(topic -> topic.containsKey("k")).containsExactly(false, true, false);
         assertThat(stale).containsExactly(false);
     }
 
@@ -305,7 +305,7 @@ class StaleAfterTest {
 
     @Test
     void fullNodeIsStaleUntilItHasRoomAndMakesNoOtherStale() {
-        start(3, number -> number == 3 ? SPEC.maxKeys(10) : SPEC);
+        start(3, number -> number == 3 ? SPEC.maxKeys(10).partial() : SPEC);
         List<List<Boolean>> stale = watchAll(Ack.holders());
         write(ofSeconds(5), 10);
 

@@ -3,7 +3,6 @@ package io.fluxgossip.node.journal;
 import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.loop.OneTimeSignal;
-import io.fluxgossip.protocol.store.JournalCursor;
 import io.fluxgossip.protocol.store.JournalReader;
 import io.fluxgossip.protocol.store.Replica;
 import io.fluxgossip.storage.Storage;
@@ -39,8 +38,7 @@ public final class JournalContent {
     private long wholeGeneration;
 
     private long bytes;
-    private long writtenMillis;
-    private boolean hasIdleRecords;
+
     private volatile boolean isWhole = true;
 
     /** @param writer the origin under which this node is going to write to the topic */
@@ -48,52 +46,44 @@ public final class JournalContent {
         reader = new JournalReader(topic, writer);
     }
 
-    /**
-     * Applies one record of the journal. Lifetimes are counted from the time at which the record was written, or from
-     * {@code nowMillis} if that is earlier, as it is after the clock was set back.
-     */
-    void applyRecord(Storage.Entry entry, long nowMillis) {
+    /** Applies one record of the journal. Lifetimes are counted from the time at which the record was written. */
+    void applyRecord(Storage.Entry entry) {
         Storage.JournalRecord record = entry.record();
-
         highestGeneration = Math.max(highestGeneration, record.generation());
         if (record.state().last()) {
             wholeGeneration = Math.max(wholeGeneration, record.generation());
         }
         bytes += entry.bytes();
-        writtenMillis = Math.max(writtenMillis, record.writtenMillis());
-        hasIdleRecords |= IdleRecords.isAnnouncement(record.state());
-        reader.read(record.state(), Math.min(nowMillis, record.writtenMillis()));
+        reader.read(record.state(), record.writtenMillis());
     }
 
     /** Copies all entries from the replica of a topic that this node has closed, without reading the disk. */
-    JournalContent copyFromClosedTopic(JournalCursor closedTopic, long closedMillis, long nowMillis) {
-        closedTopic.copyTo(reader, closedMillis);
+    JournalContent copyFromClosedTopic(Consumer<JournalReader> closedTopic, long nowMillis) {
+        closedTopic.accept(reader);
         return markLoaded(nowMillis);
     }
 
     /**
      * Starts to read all records of the topic. After a failure, loading ends without entries.
      *
-     * @param clockMillis the time by the wall clock, as in {@link #applyRecord}
-     * @param nodeTime provides the time for inputs of the core
+     * @param wallTime provides the time by the wall clock
      */
-    JournalContent startLoading(
-            Flux<Storage.Entry> records, long clockMillis, LongSupplier nodeTime, Consumer<Throwable> onFailure) {
+    JournalContent startLoading(Flux<Storage.Entry> records, LongSupplier wallTime, Consumer<Throwable> onFailure) {
         records.subscribe(
-                entry -> applyRecord(entry, clockMillis),
+                this::applyRecord,
                 failure -> {
                     isWhole = false;
                     reader.discardAll();
                     onFailure.accept(failure);
-                    markLoaded(nodeTime.getAsLong());
+                    markLoaded(wallTime.getAsLong());
                 },
-                () -> markLoaded(nodeTime.getAsLong()));
+                () -> markLoaded(wallTime.getAsLong()));
         return this;
     }
 
     /** Records that no more records follow, and completes {@link #whenLoaded}. Readers see the entries from here on. */
     JournalContent markLoaded(long nowMillis) {
-        reader.expire(nowMillis);
+        reader.hideExpired(nowMillis);
         isLoaded = true;
         EmitResult unused = loaded.tryEmitEmpty();
         return this;
@@ -118,12 +108,9 @@ public final class JournalContent {
         return reader.replica();
     }
 
-    /**
-     * Lets the values expire whose lifetime has passed, and sets the limits of the topic. Called just before the topic
-     * is opened.
-     */
-    public void prepareForOpening(long nowMillis, Limits limits) {
-        reader.finish(nowMillis, limits);
+    /** Sets the limits of the topic. Called just before the topic is opened. */
+    public void prepareForOpening(Limits limits) {
+        reader.setLimits(limits);
     }
 
     /** Returns the generation for further records. One without a whole batch is skipped, so that it can be deleted. */
@@ -134,16 +121,6 @@ public final class JournalContent {
     /** Returns the total size of the records that were read. */
     public long bytes() {
         return bytes;
-    }
-
-    /** Returns when the last record was written, by the wall clock; 0 if none was read. */
-    public long writtenMillis() {
-        return writtenMillis;
-    }
-
-    /** Returns whether the records have announced {@link IdleRecords}. */
-    boolean hasIdleRecords() {
-        return hasIdleRecords;
     }
 
     /** Returns false if reading has ended with a failure. */

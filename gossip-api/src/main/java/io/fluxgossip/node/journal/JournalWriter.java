@@ -77,9 +77,6 @@ public final class JournalWriter {
         /** Whether a batch has ended in it. Until then the storage may delete it after a failure. */
         boolean hasWholeBatch;
 
-        /** Whether the announcement of {@link IdleRecords} has been passed to the storage. */
-        boolean hasAnnouncement;
-
         Generation(long number) {
             this.number = number;
         }
@@ -110,7 +107,6 @@ public final class JournalWriter {
     private final Consumer<Boolean> storageHealthListener;
     private final JournalGate gate;
     private final RewritePolicy policy;
-    private final long idleRecordMillis;
 
     private Phase phase = Phase.IDLE;
 
@@ -201,7 +197,7 @@ public final class JournalWriter {
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
         this.policy = new RewritePolicy(replica, allowance);
-        this.idleRecordMillis = IdleRecords.intervalMillis(config);
+
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
         this.gate = new JournalGate(loop);
@@ -223,10 +219,10 @@ public final class JournalWriter {
         assert loop.isWithin();
         changes = new Generation(restored.generation());
         changes.bytes = restored.bytes();
-        changes.hasAnnouncement = restored.hasIdleRecords();
+
         copy = new Copy.None();
         mayDelete = restored.isWhole();
-        lastAppendMillis -= Math.max(0, loop.clockMillis() - restored.writtenMillis());
+
         changeCursor.markAllStored();
         writtenFingerprint = replica.fingerprint();
     }
@@ -402,16 +398,12 @@ public final class JournalWriter {
     private boolean hasPendingWork() {
         return !(copy instanceof Copy.None)
                 || failure != null
-                || isIdleRecordDue()
+                || isRewriteDue()
                 || !nextBatchWaiters.isEmpty()
                 || changeCursor.isDemanded()
                 || changeCursor.hasPendingRemovals()
+                || changeCursor.lacksUnprovenRanges()
                 || !replica.fingerprint().equals(writtenFingerprint);
-    }
-
-    /** A rewrite begins only after a record, so an idle topic appends an empty one for that too. */
-    private boolean isIdleRecordDue() {
-        return (loop.now() - lastAppendMillis >= idleRecordMillis && journalBytes() > 0) || isRewriteDue();
     }
 
     private boolean isRewriteDue() {
@@ -430,7 +422,7 @@ public final class JournalWriter {
             currentBatchWaiters = nextBatchWaiters;
             nextBatchWaiters = new ArrayList<>();
         }
-        boolean isSkipped = canSkip(piece) && !isIdleRecordDue();
+        boolean isSkipped = canSkip(piece) && !isRewriteDue(); // A rewrite begins only after a record.
         isBatchEnded = piece.last();
         if (isSkipped) {
             onChangesStored(piece);
@@ -444,7 +436,7 @@ public final class JournalWriter {
      * since the storage guarantees the earlier pieces only together with the last one.
      */
     private boolean canSkip(State piece) {
-        return isBatchEnded && piece.delta().isEmpty() && piece.beyondGaps().isEmpty();
+        return isBatchEnded && piece.delta().isEmpty() && piece.beyondGaps().isEmpty() && piece.unproven() == null;
     }
 
     /** Appends a piece, and then runs {@code onStored} within the loop, unless this writer has finished. */
@@ -472,19 +464,10 @@ public final class JournalWriter {
         }
     }
 
-    /** Appends a piece, the first one of a generation after the announcement, and emits the bytes that they take. */
+    /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
-        Mono<Integer> stored = journal.append(recordOf(generation, piece), forceToDisk);
-        if (generation.hasAnnouncement) {
-            return stored;
-        }
-        generation.hasAnnouncement = true;
-        return journal.append(recordOf(generation, IdleRecords.announcement(topic)), /* forced= */ false)
-                .zipWhen(announced -> stored, Integer::sum);
-    }
-
-    private Storage.JournalRecord recordOf(Generation generation, State piece) {
-        return new Storage.JournalRecord(generation.number, loop.clockMillis(), piece);
+        long writtenMillis = core.recordMillis(loop.now());
+        return journal.append(new Storage.JournalRecord(generation.number, writtenMillis, piece), forceToDisk);
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */

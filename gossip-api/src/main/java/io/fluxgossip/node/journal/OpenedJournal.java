@@ -76,7 +76,7 @@ public final class OpenedJournal {
                     .takeWhile(entry -> !isCancelled.getAsBoolean())
                     .doOnNext(entry -> {
                         long now = clock.now(TimeUnit.MILLISECONDS);
-                        apply(entry, node, now);
+                        apply(entry, node);
                         if (now - lastLogMillis[0] >= PROGRESS_LOG_INTERVAL_MILLIS) {
                             lastLogMillis[0] = now;
                             LOG.info("{} is reading its journal: {} keys so far", node.name(), countKeys());
@@ -104,14 +104,14 @@ public final class OpenedJournal {
         });
     }
 
-    private void apply(Storage.Entry entry, NodeId node, long nowMillis) {
+    private void apply(Storage.Entry entry, NodeId node) {
         String topic = entry.record().topic();
         if (leftOnDisk.contains(topic)) {
             return;
         }
         JournalContent content = contentByTopic.computeIfAbsent(topic, name -> new JournalContent(name, node));
         roomBytes += content.heapBytes();
-        content.applyRecord(entry, nowMillis);
+        content.applyRecord(entry);
         if (content.heapBytes() <= roomBytes) {
             roomBytes -= content.heapBytes();
         } else {

@@ -106,8 +106,7 @@ public final class StoredTopics {
                 .doBeforeRetry(retry -> onUnreadable(content, topic, retry.failure()));
         return content.startLoading(
                 journal.records(topic).retry(READ_RETRIES).retryWhen(whileAlone),
-                loop.clockMillis(),
-                loop::now,
+                loop::clockMillis,
                 failure -> LOG.warn(
                         "{}: topic '{}' could not be read from the disk as a whole, and is fetched from the"
                                 + " others. Its records stay until the next start: {}",
@@ -151,8 +150,9 @@ public final class StoredTopics {
      *
      * @param lastWriter the origin under which this node wrote to the topic; the next opening begins another history
      * @param cursor reads the replica of the closed topic, which does not change any more
+     * @param recordMillis see {@code GossipCore.recordMillis}
      */
-    public void onTopicClosed(String topic, NodeId lastWriter, JournalCursor cursor) {
+    public void onTopicClosed(String topic, NodeId lastWriter, JournalCursor cursor, long recordMillis) {
         long now = loop.now();
         NodeId nextWriter = lastWriter.nextHistory();
         topics.put(
@@ -160,7 +160,9 @@ public final class StoredTopics {
                 new StoredTopic(
                         now,
                         nextWriter,
-                        () -> new JournalContent(topic, nextWriter).copyFromClosedTopic(cursor, now, loop.now())));
+                        () -> new JournalContent(topic, nextWriter)
+                                .copyFromClosedTopic(
+                                        reader -> cursor.copyTo(reader, now, recordMillis), loop.clockMillis())));
         scheduleRelease();
     }
 

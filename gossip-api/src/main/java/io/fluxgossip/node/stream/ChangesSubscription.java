@@ -96,7 +96,8 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
         if (lease == null) {
             return Change.Cause.DELETED;
         }
-        boolean isOwnerGone = lease.orphaned() || !lease.isTimed(); // without a time to live it cannot expire
+        boolean isOwnerGone =
+                lease.owned() && (lease.orphaned() || !lease.isTimed()); // without a time to live it cannot expire
         return isOwnerGone ? Change.Cause.OWNER_GONE : Change.Cause.EXPIRED;
     }
 

@@ -166,11 +166,22 @@ abstract class CatchUp implements PeerState.Listener {
         boolean isBehind = exceedsLimits(state) || (peer.phase == Phase.BEHIND && !isCovered(id, state));
         if (isBehind || (peer.phase == Phase.BEHIND && !needsComparison(state))) {
             keys.forget(id::equals);
-            return isBehind ? Phase.BEHIND : Phase.DONE;
+            return isBehind ? Phase.BEHIND : transferred(id, state);
         }
         Receipt receipt = mayAsk ? keys.ask(id) : Receipt.NO_ANSWER;
+        if (receipt == Receipt.HELD) {
+            return transferred(id, state);
+        }
         return isFinal(receipt) ? Phase.DONE : Phase.COMPARING;
     }
+
+    private Phase transferred(NodeId id, PeerState state) {
+        onTransferred(id, state);
+        return Phase.DONE;
+    }
+
+    /** Called once when the receiving side holds what the other one held. */
+    void onTransferred(NodeId peer, PeerState state) {}
 
     /** Returns whether a peer has been required, or has answered. */
     final boolean includes(NodeId id) {

@@ -76,11 +76,28 @@ final class InboundCatchUp extends CatchUp {
         if (state.showsNoDifference()) {
             return true;
         }
+        if (mayHoldDeletedValues(peer, state)) {
+            return false;
+        }
         Digest latest = Objects.requireNonNull(state.digest());
         Digest first = firstDigestOf(peer).orElse(latest);
         return replica.originsBehind(latest)
                 .where((origin, known) -> known < first.watermark(origin))
                 .isEmpty();
+    }
+
+    /** Returns whether restored values await a repair. None takes place while one of the nodes has refused entries. */
+    private boolean mayHoldDeletedValues(NodeId peer, PeerState state) {
+        return topic.restoredValues().needRepairWith(peer)
+                && state.occupancy() == null
+                && !replica.hasRefusedWrites()
+                && !topic.holders().observers().contains(peer)
+                && !state.isProvenBy(replica);
+    }
+
+    @Override
+    void onTransferred(NodeId peer, PeerState state) {
+        transfer.onCaughtUpWith(peer, topic, state.peerState() == TopicState.READY);
     }
 
     /** Expired events are not waited for, and neither are refused entries that this node may do without. */

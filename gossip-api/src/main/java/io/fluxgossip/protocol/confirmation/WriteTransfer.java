@@ -32,6 +32,9 @@ public interface WriteTransfer {
     /** Starts an exchange that asks a peer for its digest, as soon as the peer is connected and no other one runs. */
     void compare(NodeId peer, OpenTopic topic);
 
+    /** Reports that this node holds all that a connected peer held, so that it can rely on what that peer lacks. */
+    void onCaughtUpWith(NodeId peer, OpenTopic topic, boolean isPeerReady);
+
     /** Like {@link #compare}, but no entries are transferred because of the answer. */
     void fetchDigest(NodeId peer, OpenTopic topic);
 

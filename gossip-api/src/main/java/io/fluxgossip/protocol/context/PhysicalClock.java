@@ -14,7 +14,10 @@ import java.util.Map;
  *
  * <p>The class also keeps the time for lifetimes. A forward <i>step</i> of the own clock means either that the machine
  * was suspended, or that the clock was set. The next clock of a peer decides: if that has advanced as well, the time
- * has really passed, and is added.
+ * has really passed, and is added. A node that knows no other clock adds it at once.
+ *
+ * <p>Such a step, like the time before the start, is known only from the own clock. The time for lifetimes is
+ * <i>confirmed</i> again when a peer's clock agrees with the own one, or when two peers' clocks are known.
  */
 public final class PhysicalClock {
 
@@ -48,6 +51,17 @@ public final class PhysicalClock {
     /** A forward step of the own clock whose cause is not known yet; 0 if there is none. */
     private long undecidedStepMillis;
 
+    private boolean hasEverCompared;
+    private boolean isConfirmed;
+
+    /**
+     * The cluster time minus the time for lifetimes. Of two clocks the earlier one counts, which ends no value early.
+     */
+    private long ageingLeadMillis;
+
+    /** Like {@link #ageingLeadMillis}, but by the later of two clocks, since an early date would shorten lifetimes. */
+    private long datingLeadMillis;
+
     /**
      * A reading of a peer's clock, which may be wrong by {@code errorMillis} in either direction.
      *
@@ -80,16 +94,33 @@ public final class PhysicalClock {
         return nowMillis + sleptMillis;
     }
 
+    /** Returns the cluster time for the records of a journal. A node that is cut off does not follow its own clock. */
+    public long recordMillis(long nowMillis) {
+        return elapsedMillis(nowMillis) + datingLeadMillis;
+    }
+
+    /** Returns how far the cluster time is ahead of the time for lifetimes. */
+    public long ageingLeadMillis() {
+        return ageingLeadMillis;
+    }
+
+    /** Returns whether the members' clocks have confirmed {@link #ageingLeadMillis}. */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
     /** Records a step of the own clock. A node that knows no other clock takes a forward step for a suspension. */
     void set(long nowMillis, long ownMillis) {
         long offsetMillis = ownMillis - nowMillis;
         undecidedStepMillis = Math.max(0, offsetMillis - ownOffsetMillis);
         ownOffsetMillis = offsetMillis;
         lastSetMillis = nowMillis;
-        updateAgreedOffset(nowMillis);
-        if (peerClocks.isEmpty()) {
+        dropOldClocks(nowMillis);
+        if (peerClocks.isEmpty() && isStepUndecided()) {
             decideStep(true);
+            isConfirmed = false;
         }
+        updateAgreedOffset();
     }
 
     /** Returns the steady time of the last step of the own clock; 0 if there was none. */
@@ -101,6 +132,7 @@ public final class PhysicalClock {
         if (wasSuspended) {
             newlySleptMillis += undecidedStepMillis;
             sleptMillis += undecidedStepMillis;
+            peerClocks.clear(); // The steady time has stood still since they were read.
         }
         undecidedStepMillis = 0;
     }
@@ -121,7 +153,7 @@ public final class PhysicalClock {
     void compare(String peer, long peerMillis, long errorMillis, long nowMillis) {
         PeerClock reading =
                 new PeerClock(peerMillis - nowMillis, peerMillis - ownMillis(nowMillis), errorMillis, nowMillis);
-        PeerClock previous = peerClocks.put(peer, reading);
+        PeerClock previous = peerClocks.get(peer);
         if (previous != null && undecidedStepMillis > 0) {
             long peerStepMillis = reading.offsetMillis() - previous.offsetMillis();
             // A peer whose clock was set as well neither agrees with this node nor has kept its distance.
@@ -130,7 +162,11 @@ public final class PhysicalClock {
             decideStep(peerStepMillis >= undecidedStepMillis - TOLERANCE_MILLIS
                     && driftMillis <= TOLERANCE_MILLIS + errorMillis + previous.errorMillis());
         }
-        updateAgreedOffset(nowMillis);
+        peerClocks.put(peer, reading);
+        dropOldClocks(nowMillis);
+        hasEverCompared = true;
+        isConfirmed |= peerClocks.size() > 1 || Math.abs(reading.leadMillis()) <= TOLERANCE_MILLIS + errorMillis;
+        updateAgreedOffset();
     }
 
     /** Returns whether the clock of any peer is known. */
@@ -145,8 +181,11 @@ public final class PhysicalClock {
         return stepped;
     }
 
-    private void updateAgreedOffset(long nowMillis) {
+    private void dropOldClocks(long nowMillis) {
         peerClocks.values().removeIf(clock -> nowMillis - clock.readMillis() > MAX_AGE_MILLIS);
+    }
+
+    private void updateAgreedOffset() {
         long[] offsets = new long[peerClocks.size() + 1];
         int index = 0;
         for (PeerClock clock : peerClocks.values()) {
@@ -154,10 +193,17 @@ public final class PhysicalClock {
         }
         offsets[index] = ownOffsetMillis;
         Arrays.sort(offsets);
-        long median = offsets[offsets.length / 2];
-        long agreed = Math.abs(median - ownOffsetMillis) <= TOLERANCE_MILLIS ? ownOffsetMillis : median;
+        long agreed = ownIfCloseTo(offsets[offsets.length / 2]);
         steppedBackMillis += Math.max(0, agreedOffsetMillis - agreed);
         agreedOffsetMillis = agreed;
         aheadMillis = ownOffsetMillis - agreed;
+        if (isCompared() || !hasEverCompared) {
+            datingLeadMillis = agreed - sleptMillis;
+            ageingLeadMillis = ownIfCloseTo(offsets[(offsets.length - 1) / 2]) - sleptMillis;
+        }
+    }
+
+    private long ownIfCloseTo(long offsetMillis) {
+        return Math.abs(offsetMillis - ownOffsetMillis) <= TOLERANCE_MILLIS ? ownOffsetMillis : offsetMillis;
     }
 }

@@ -32,10 +32,17 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
     private final Peers peers;
     private final PeerSyncs syncs;
     private final DivergenceRepairs repairs;
+    private final RangeProofs proofs;
     private final Outbox outbox;
 
     public ExchangeWriteTransfer(
-            CoreContext context, Peers peers, PeerSyncs syncs, DivergenceRepairs repairs, Outbox outbox) {
+            CoreContext context,
+            Peers peers,
+            PeerSyncs syncs,
+            DivergenceRepairs repairs,
+            RangeProofs proofs,
+            Outbox outbox) {
+        this.proofs = proofs;
         this.context = context;
         this.peers = peers;
         this.syncs = syncs;
@@ -161,6 +168,13 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
     @Override
     public void compare(NodeId peer, OpenTopic topic) {
         syncs.with(peer).waiting().wantDigest(topic.name());
+    }
+
+    @Override
+    public void onCaughtUpWith(NodeId peer, OpenTopic topic, boolean isPeerReady) {
+        if (syncs.isConnected(peer)) {
+            proofs.onCaughtUpWith(syncs.with(peer), topic, isPeerReady);
+        }
     }
 
     @Override

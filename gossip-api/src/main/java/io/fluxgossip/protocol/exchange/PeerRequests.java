@@ -30,10 +30,12 @@ import java.util.stream.Collectors;
  *   <li>{@linkplain MissingWrites missing writes} that this peer holds;
  *   <li>digests for which a call waits;
  *   <li>topics that are {@linkplain DueTopics due}, for example because they were just opened;
- *   <li>topics that {@linkplain HolderVisits visit} this peer.
+ *   <li>topics that {@linkplain HolderVisits visit} this peer;
+ *   <li>{@linkplain RangeProofs proofs} of old ranges.
  * </ol>
  *
- * <p>The last three all compare a topic. They differ in what is asked for, and in whether a lost request is repeated.
+ * <p>Digests, due topics and visits all compare a topic. They differ in what is asked for, and in whether a lost
+ * request is repeated.
  */
 final class PeerRequests {
 
@@ -55,6 +57,7 @@ final class PeerRequests {
 
     private final DueTopics dueTopics = new DueTopics();
     private final Set<String> visiting = new SparseSet<>();
+    private final Map<String, DigestRequest> wantedProofs = new SparseMap<>();
     private final Alarm retry;
 
     PeerRequests(PeerSync sync, SyncParts parts) {
@@ -110,6 +113,16 @@ final class PeerRequests {
         sendNext();
     }
 
+    /**
+     * Sends a request for a proof after all others, together with those of other topics. A lost one is not repeated.
+     */
+    void wantProof(DigestRequest.Proof request) {
+        if (request.wantsRetired() || !wantedProofs.containsKey(request.topic())) {
+            wantedProofs.put(request.topic(), request);
+        }
+        parts.context().defer(FollowUp.FETCHES);
+    }
+
     // Sending them
 
     /** Sends the most urgent request. */
@@ -133,6 +146,7 @@ final class PeerRequests {
         requestDigests();
         requestDueTopics();
         requestVisits();
+        requestProofs();
     }
 
     private void requestRepair() {
@@ -222,6 +236,13 @@ final class PeerRequests {
         }
     }
 
+    private void requestProofs() {
+        if (sync.isIdle() && !wantedProofs.isEmpty()) {
+            sync.send(sync.firstThatFit(List.copyOf(wantedProofs.values())), Summary.NONE);
+            requestedTopics().forEach(wantedProofs::remove);
+        }
+    }
+
     private List<String> requestedTopics() {
         return sync.requests().stream().map(DigestRequest::topic).toList();
     }
@@ -258,6 +279,7 @@ final class PeerRequests {
         return dueTopics.due().isEmpty()
                 && wantedDigests.isEmpty()
                 && visiting.isEmpty()
+                && wantedProofs.isEmpty()
                 && missing.stream().noneMatch(this::isQueued);
     }
 
@@ -268,6 +290,7 @@ final class PeerRequests {
     void forget(String topic) {
         dueTopics.forget(topic);
         visiting.remove(topic);
+        wantedProofs.remove(topic);
         wantedDigests.remove(topic);
         missing.removeIf(history -> history.topic().equals(topic));
     }

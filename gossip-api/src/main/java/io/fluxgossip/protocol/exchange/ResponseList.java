@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The responses of one answer, which has a maximum size. If a topic does not fit, its response says that there is more,
- * and the peer requests it as a stream.
+ * and the peer repeats its request, or requests a stream.
  */
 final class ResponseList {
 

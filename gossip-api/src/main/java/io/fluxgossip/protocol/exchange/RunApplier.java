@@ -3,7 +3,6 @@ package io.fluxgossip.protocol.exchange;
 import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
-import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.broadcast.PushScheduler;
 import io.fluxgossip.protocol.broadcast.RunSource;
 import io.fluxgossip.protocol.broadcast.RunSource.Way;
@@ -24,11 +23,9 @@ import io.fluxgossip.protocol.message.WireSize;
 import io.fluxgossip.protocol.store.MergeResult;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +39,7 @@ public final class RunApplier {
     private final Membership membership;
     private final PushScheduler pushScheduler;
     private final PeerSyncs syncs;
+    private final RangeProofs proofs;
 
     /** Updates of the built-in topic of modes, until {@link #takeModeUpdates} removes them. */
     private final SmallList<Update> modeUpdates = new SmallList<>();
@@ -63,7 +61,9 @@ public final class RunApplier {
             HybridClock clock,
             Membership membership,
             PushScheduler pushScheduler,
-            PeerSyncs syncs) {
+            PeerSyncs syncs,
+            RangeProofs proofs) {
+        this.proofs = proofs;
         this.context = context;
         this.clock = clock;
         this.membership = membership;
@@ -120,6 +120,7 @@ public final class RunApplier {
             Run run = received.hasLeases() ? topic.withLeasesChecked(received) : received;
             long peerWatermark = coverage != Coverage.MAY_HAVE_GAPS ? run.upTo() : 0;
             MergeResult outcome = topic.replica().apply(run, context.maxTimestamp(), updates);
+            proofs.onMerged(topic, run, outcome);
             if (run.hasDroppedValues()) {
                 topic.droppedValues().scheduleIfDue();
             }
@@ -179,35 +180,12 @@ public final class RunApplier {
                         .hasBytesAfter(Digest.of(run.origin(), outcome.watermarkBefore()), PushQueue.BULK_BYTES);
     }
 
-    /**
-     * Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. The peer
-     * keeps a value with an owner or a lifetime unless it gets the delete itself, so that is sent too if it is
-     * remembered.
-     */
+    /** Notifies a peer that it has sent writes whose deletes are purged here, so that it removes them too. */
     private void notifyOfPurged(NodeId peer, OpenTopic topic, NodeId origin, List<DormantTombstone> purged) {
         long gcWatermark = topic.replica().gcWatermark();
         Map<Long, Run> ends = new TreeMap<>(); // A faulty peer may have used one timestamp twice.
-        Map<Version, Run> deletes =
-                new TreeMap<>(Comparator.comparing(Version::origin).thenComparingLong(Version::timestamp));
-        for (DormantTombstone write : purged) {
-            ends.put(write.timestamp(), Run.end(origin, write, gcWatermark));
-            Version delete = topic.replica().heldWrites().purgedDeleteOf(write.keyHash());
-            if (delete != null && delete.compareTo(new Version(write.timestamp(), origin)) > 0) {
-                deletes.put(delete, purgedDelete(write.keyHash(), delete));
-            }
-        }
-        Stream.of(ends.values(), deletes.values())
-                .filter(runs -> !runs.isEmpty())
-                .forEach(runs ->
-                        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(runs)))));
-    }
-
-    /** Returns a segment that has only a purged delete, and says that the deletes before it may be purged too. */
-    private static Run purgedDelete(long keyHash, Version delete) {
-        long justBefore = delete.timestamp() - 1;
-        List<DormantTombstone> deleted = List.of(new DormantTombstone(keyHash, delete.timestamp()));
-        return new Run(
-                delete.origin(), justBefore, delete.timestamp(), List.of(), deleted, /* gcWatermark= */ justBefore);
+        purged.forEach(write -> ends.put(write.timestamp(), Run.end(origin, write, gcWatermark)));
+        pushScheduler.sendUrgent(peer, new Message.Push(topic.name(), new Delta(List.copyOf(ends.values()))));
     }
 
     /** Reports updates to subscribers, or to this node itself if they belong to the built-in topic. */

@@ -27,6 +27,10 @@ final class SummaryBackoff {
         summarizedIntervalMillis = intervalMillis;
     }
 
+    long summaryIntervalMillis() {
+        return summarizedIntervalMillis;
+    }
+
     void beginPerTopicRound() {
         isPerTopicRound = true;
     }

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -71,11 +70,10 @@ public final class Absences {
         absentNodes.put(member, new AbsentNode(true, nowMillis));
     }
 
-    /** Ends the absence of a member. Returns when this node saw it depart; empty if it did not see that. */
-    OptionalLong onArrival(NodeId member) {
+    /** Ends the absence of a member. */
+    void onArrival(NodeId member) {
         pendingQueries.remove(member);
-        AbsentNode before = absentNodes.remove(member);
-        return before != null && before.sawDeparture ? OptionalLong.of(before.sinceMillis) : OptionalLong.empty();
+        absentNodes.remove(member);
     }
 
     boolean isEmpty() {
@@ -109,17 +107,6 @@ public final class Absences {
         return Math.max(0, Math.max(untilNoticedLongEnough, untilAbsentLongEnough));
     }
 
-    /**
-     * Queries the peers about the last earlier run of this node, under generation 0, since its own is not known here.
-     * Returns for how long that run had been absent at the first call; 0 until a peer has reported it.
-     */
-    public long queryEarlierRun(String ownName, long nowMillis) {
-        NodeId anyRun = new NodeId(ownName, 0);
-        millisUntilAbsentFor(anyRun, 0, nowMillis);
-        AbsentNode earlierRun = Objects.requireNonNull(absentNodes.get(anyRun));
-        return earlierRun.noticedMillis - earlierRun.sinceMillis;
-    }
-
     /** Removes and returns the absences for the next message to a peer: its answers, then the queries that fit. */
     List<Absence> takeAbsencesFor(NodeId peer, long nowMillis) {
         if (pendingQueries.isEmpty() && !pendingAnswers.containsKey(peer)) {
@@ -144,17 +131,9 @@ public final class Absences {
         }
     }
 
-    /** Returns for how long a node has been absent; 0 if it is not tracked. See also {@link #queryEarlierRun}. */
+    /** Returns for how long a node has been absent; 0 if it is not tracked. */
     private long absentMillis(NodeId node, long nowMillis) {
         AbsentNode absentNode = absentNodes.get(node);
-        if (absentNode == null && node.generation() == 0) {
-            return absentNodes.entrySet().stream()
-                    .filter(run ->
-                            run.getValue().sawDeparture && run.getKey().name().equals(node.name()))
-                    .mapToLong(run -> nowMillis - run.getValue().sinceMillis)
-                    .min()
-                    .orElse(0);
-        }
         return absentNode == null ? 0 : nowMillis - absentNode.sinceMillis;
     }
 

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,6 @@ public final class Peers {
 
     private final Absences absences = new Absences();
 
-    private OptionalLong earliestDepartureOfReturned = OptionalLong.empty();
-
     private @Nullable Peers withoutObservers;
     private List<NodeId> observers = List.of();
     private Function<NodeId, Optional<MemberState>> leaveOf = node -> Optional.empty();
@@ -52,7 +49,9 @@ public final class Peers {
         hash = 0;
         arrived = without(all, before);
         departed = without(before, all);
-        earliestDepartureOfReturned = absences.isEmpty() ? OptionalLong.empty() : endAbsences(arrived);
+        if (!absences.isEmpty()) {
+            arrived.forEach(absences::onArrival);
+        }
         departed.forEach(peer -> absences.onDeparture(peer, nowMillis));
         setObservers(Set.of());
     }
@@ -81,13 +80,6 @@ public final class Peers {
         return observers;
     }
 
-    /** Ends the absences of these members, and returns the earliest of their departures that this node saw. */
-    private OptionalLong endAbsences(List<NodeId> members) {
-        return members.stream()
-                .flatMapToLong(peer -> absences.onArrival(peer).stream())
-                .min();
-    }
-
     /** Returns the elements of {@code nodes} that are not in {@code excluded}. Both lists and the result are sorted. */
     private static List<NodeId> without(List<NodeId> nodes, List<NodeId> excluded) {
         if (excluded.isEmpty()) {
@@ -111,15 +103,6 @@ public final class Peers {
     /** Returns the members that the last {@link #set} has added. */
     public List<NodeId> arrived() {
         return arrived;
-    }
-
-    /**
-     * Returns the earliest time, in milliseconds, at which one of the {@linkplain #arrived() arrived} members had
-     * departed; empty if none of them has returned from an absence. Such a member has not restarted, so it was
-     * cut off since then and may have missed updates.
-     */
-    public OptionalLong earliestDepartureOfReturned() {
-        return earliestDepartureOfReturned;
     }
 
     public Absences absences() {

@@ -19,6 +19,7 @@ import java.util.Objects;
  *       topic's setting for reconciliation selects one of them.
  *   <li>{@link Fragment}, {@link Graft} and {@link Hashed} request the missing entries of certain origins.
  *   <li>{@link Listing} requests the peer's digest, and {@link Writes} requests single writes.
+ *   <li>{@link Proof} asks in which ranges a missing value proves a delete.
  * </ul>
  */
 public sealed interface DigestRequest {
@@ -65,6 +66,9 @@ public sealed interface DigestRequest {
 
         /** Called for {@link Writes}. */
         R writes(Writes writes);
+
+        /** Called for {@link Proof}. */
+        R proof(Proof proof);
     }
 
     /**
@@ -257,6 +261,25 @@ public sealed interface DigestRequest {
         @Override
         public <R> R read(Cases<R> cases) {
             return cases.writes(this);
+        }
+    }
+
+    /**
+     * Asks the peer to prove that nothing but deleted and expired values is missing in some ranges. The requesting node
+     * holds all that the peer holds. If there is no response, the peer proves all of them.
+     *
+     * @param ranges one empty segment for each range
+     * @param wantsRetired whether the peer is to add the origins that have left its digest
+     */
+    record Proof(String topic, Delta ranges, boolean wantsRetired) implements DigestRequest {
+        public Proof {
+            Objects.requireNonNull(topic, "topic");
+            Objects.requireNonNull(ranges, "ranges");
+        }
+
+        @Override
+        public <R> R read(Cases<R> cases) {
+            return cases.proof(this);
         }
     }
 }

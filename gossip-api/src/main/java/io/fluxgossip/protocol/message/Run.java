@@ -132,6 +132,11 @@ public record Run(
         return new Run(origin, after, upTo, entries, deleted, 0, oversized, hasDroppedValues);
     }
 
+    /** Returns a copy that has {@link #hasDroppedValues} set. */
+    public Run withDroppedValues() {
+        return new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, true);
+    }
+
     /** Whether this segment lists no entry, no dormant tombstone and no oversized entry. */
     public boolean isEmpty() {
         return entries.isEmpty() && deleted.isEmpty() && oversized.isEmpty();

@@ -154,6 +154,11 @@ public final class WireSize {
         public Integer writes(DigestRequest.Writes writes) {
             return HASHED_ITEM * (writes.wanted().size() + writes.offered().size());
         }
+
+        @Override
+        public Integer proof(DigestRequest.Proof proof) {
+            return delta(proof.ranges());
+        }
     }
 
     /** Returns the size of the entries in a piece of a stream. */
@@ -202,6 +207,11 @@ public final class WireSize {
         @Override
         public Integer listed(DigestResponse.Listed listed) {
             return HASHED_ITEM * listed.held().size();
+        }
+
+        @Override
+        public Integer proof(DigestResponse.Proof proof) {
+            return delta(proof.unproven()) + delta(proof.retired());
         }
     }
 }

@@ -27,6 +27,9 @@ public final class Capacity {
     /** Local events must leave {@code maxBytes} divided by this number free, as room for events that are in flight. */
     private static final int IN_FLIGHT_RESERVE_DIVISOR = 8;
 
+    /** The keys of the deletes of one topic may take the heap budget divided by this number. */
+    private static final int DELETED_KEYS_DIVISOR = 16;
+
     /** The limits that can refuse an entry. */
     public enum Limit {
         MAX_KEYS("maxKeys"),
@@ -92,9 +95,9 @@ public final class Capacity {
         replacesOtherEntries = test;
     }
 
-    /** Sets the number of other members, each of which may have an entry for a key until it is removed. */
+    /** Records the number of other members, each of which may fill the topic. Their entries stay when they depart. */
     public void setPeerCount(int peers) {
-        writerCount = 2 + peers;
+        writerCount = Math.max(writerCount, 2 + peers);
     }
 
     /**
@@ -142,10 +145,11 @@ public final class Capacity {
     }
 
     private @Nullable Limit exceededBy(long keys, long bytes, long heapBytes, boolean isReceived) {
-        if (keys > 0 && valueCount() + keys > limits.maxKeys()) {
+        int shares = isReceived ? sharesOfReceived() : 1;
+        if (keys > 0 && exceeds(valueCount() + keys, limits.maxKeys(), shares)) {
             return Limit.MAX_KEYS;
         }
-        if (bytes > 0 && keyIndex.bytes() + bytes > usableBytes()) {
+        if (bytes > 0 && exceeds(keyIndex.bytes() + bytes, usableBytes(), shares)) {
             return Limit.MAX_BYTES;
         }
         HeapBudget.Account heap = keyIndex.heapAccount();
@@ -153,6 +157,18 @@ public final class Capacity {
                 || heap.fits(heapBytes, /* mayUseReserve= */ keys == 0)
                 || (isReceived && !isPartial && !holdsEvents && heap.fitsInSomeOrder(heapBytes));
         return fits ? null : Limit.HEAP_BUDGET;
+    }
+
+    /**
+     * Returns how many times the limits of the topic apply to received entries. Each member may have filled the topic
+     * by itself, and refusing its successful writes would keep the nodes apart.
+     */
+    private int sharesOfReceived() {
+        return isPartial ? 1 : writerCount;
+    }
+
+    private static boolean exceeds(long amount, long limit, int shares) {
+        return (amount - 1) / shares >= limit;
     }
 
     private long usableBytes() {
@@ -186,6 +202,11 @@ public final class Capacity {
     public boolean isHalfFull() {
         return keyIndex.bytes() > limits.maxBytes() / 2
                 || keyIndex.heapAccount().isHalfFull();
+    }
+
+    /** Returns how many bytes the keys of deletes may take. They leave the last part of the heap budget to values. */
+    public long bytesForKeysOfDeletes() {
+        return isHeapNearlyFull() ? 0 : Math.min(limits.maxBytes(), heapBudgetBytes() / DELETED_KEYS_DIVISOR);
     }
 
     public boolean isHeapNearlyFull() {
@@ -319,8 +340,8 @@ public final class Capacity {
     /** Returns whether the limits that have caused refusals allow as much as a member holds. */
     public boolean allows(Occupancy member) {
         return exceededLimits.stream().allMatch(limit -> switch (limit) {
-            case MAX_KEYS -> limits.maxKeys() >= member.keys();
-            case MAX_BYTES -> limits.maxBytes() >= member.bytes();
+            case MAX_KEYS -> !exceeds(member.keys(), limits.maxKeys(), sharesOfReceived());
+            case MAX_BYTES -> !exceeds(member.bytes(), limits.maxBytes(), sharesOfReceived());
             case HEAP_BUDGET -> keyIndex.heapAccount().budget().bytesForLargeTopics() >= member.heapBytes();
             case MAX_ENTRY_BYTES -> throw new AssertionError("only a lack of room is recorded");
         });

@@ -86,7 +86,7 @@ final class Consistency {
             inTable++;
             tombstones += entry.isTombstone() ? 1 : 0;
             hidden += entry.isTombstone() || entry.isShown() ? 0 : 1;
-            payloadBytes += entry.payloadBytes();
+            payloadBytes += entry.isTombstone() ? 0 : entry.payloadBytes();
             heapBytes += index.heapAccount().chargeFor(entry);
         }
         require("number of entries in the table", entries, inTable);

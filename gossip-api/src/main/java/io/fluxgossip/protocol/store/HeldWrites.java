@@ -79,12 +79,26 @@ public final class HeldWrites {
     public boolean mayHaveDropped(Version version) {
         History history = keyIndex.histories().listed().get(version.origin());
         long timestamp = version.timestamp();
-        if (history == null || timestamp <= history.droppedAfter() || timestamp > history.droppedUpTo()) {
+        if (history == null || !history.isMarkedDropped(timestamp)) {
             return false;
         }
         Entry entry = history.find(timestamp);
         boolean mayBePurged = timestamp <= keyIndex.gcWatermark().timestamp();
         return entry == null ? history.contains(timestamp) || mayBePurged : entry.isTombstone() && entry.isOwned();
+    }
+
+    /**
+     * Returns whether a write was received and has left no trace, in a range where that shows a newer write or its end.
+     */
+    public boolean isProvenGone(Version version) {
+        History history = keyIndex.histories().forSending(version.origin());
+        long timestamp = version.timestamp();
+        return history != null
+                && timestamp
+                        <= Math.min(history.watermark(), keyIndex.gcWatermark().timestamp())
+                && !history.contains(timestamp)
+                && !history.isMarkedDropped(timestamp)
+                && !keyIndex.mayLackWriteAfter(version);
     }
 
     /** Returns the version of the purged delete of a key; null if none is remembered. */

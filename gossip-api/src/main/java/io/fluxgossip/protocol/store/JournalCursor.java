@@ -89,6 +89,9 @@ public final class JournalCursor implements PieceReader {
     private Runnable onDemand = () -> {};
     private boolean isWorking = true;
 
+    /** The unproven ranges as of the last piece. */
+    private Delta emittedUnproven = Delta.EMPTY;
+
     /** The versions of removed values that the journal may still contain, by the hash of their key. */
     private final Map<Long, Version> pendingRemovals = new HashMap<>();
 
@@ -112,6 +115,7 @@ public final class JournalCursor implements PieceReader {
 
     /** Treats all that the replica holds as stored. Called when the replica has just been read from the journal. */
     public void markAllStored() {
+        emittedUnproven = replica.unprovenRanges().all();
         inFlightOrigins.addAll(dirtyOrigins);
         for (NodeId origin : dirtyOrigins) {
             History history = replica.historyForSending(origin);
@@ -146,15 +150,15 @@ public final class JournalCursor implements PieceReader {
      * opened again.
      *
      * @param closedMillis the time at which the topic was closed, on the clock of the core's inputs
+     * @param closedRecordMillis the date of a record of that moment
      */
-    public void copyTo(JournalReader reader, long closedMillis) {
+    public void copyTo(JournalReader reader, long closedMillis, long closedRecordMillis) {
         JournalCursor fromStart = newCursorFromStart();
-        long leaseMillis = toLeaseMillis.applyAsLong(closedMillis);
-        for (State piece = fromStart.next(closedMillis);
-                piece != null;
-                piece = piece.last() ? null : fromStart.next(closedMillis)) {
-            reader.read(piece, leaseMillis);
-        }
+        State piece;
+        do {
+            piece = fromStart.next(closedMillis);
+            reader.read(piece, closedRecordMillis);
+        } while (!piece.last());
     }
 
     /** Records the values that these updates have removed, so that they can be removed from the journal as well. */
@@ -300,8 +304,19 @@ public final class JournalCursor implements PieceReader {
         long leaseMillis = toLeaseMillis.applyAsLong(nowMillis);
         boolean isLast = allFit && pendingRemovals.isEmpty();
         isDemanded &= !isLast;
+        Delta unproven = lacksUnprovenRanges() ? replica.unprovenRanges().all() : null;
+        emittedUnproven = replica.unprovenRanges().all();
         return new State(
-                topic, new Delta(segments).toldAt(leaseMillis), new Delta(beyondGaps).toldAt(leaseMillis), isLast);
+                topic,
+                new Delta(segments).toldAt(leaseMillis),
+                new Delta(beyondGaps).toldAt(leaseMillis),
+                isLast,
+                unproven);
+    }
+
+    /** Returns whether the {@link UnprovenRanges} have changed since the last piece. */
+    public boolean lacksUnprovenRanges() {
+        return !replica.unprovenRanges().all().equals(emittedUnproven);
     }
 
     /**
@@ -354,7 +369,10 @@ public final class JournalCursor implements PieceReader {
             Version removed = removal.getValue();
             if (!replica.keyIndex().containsKeyHash(keyHash)) {
                 DormantTombstone write = new DormantTombstone(keyHash, removed.timestamp());
-                endSegments.add(Run.end(removed.origin(), write, Math.max(replica.gcWatermark(), removed.timestamp())));
+                Run end = Run.end(removed.origin(), write, Math.max(replica.gcWatermark(), removed.timestamp()));
+                History history = replica.historyForSending(removed.origin());
+                endSegments.add(
+                        history != null && history.isMarkedDropped(write.timestamp()) ? end.withDroppedValues() : end);
             }
             removals.remove();
         }

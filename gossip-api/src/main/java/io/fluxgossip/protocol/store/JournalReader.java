@@ -14,23 +14,13 @@ import java.util.List;
 
 /**
  * Restores the replica of a durable topic from the records of its journal, which {@link JournalCursor} has produced.
- * The caller passes each record to {@link #read} in order, calls {@link #finish}, and opens the topic with the
+ * The caller passes each record to {@link #read} in order, calls {@link #setLimits}, and opens the topic with the
  * {@link #replica}. Records are merged like the messages of peers, so a record that occurs twice does no harm.
  */
 public final class JournalReader {
 
     /** While a journal is read, this node has not met any member yet, so all origins are treated as departed. */
-    static final MemberKnowledge NO_MEMBERS = new MemberKnowledge() {
-        @Override
-        public boolean isPresent(NodeId origin) {
-            return false;
-        }
-
-        @Override
-        public boolean mayHaveMissedDeletes() {
-            return false;
-        }
-    };
+    static final MemberKnowledge NO_MEMBERS = origin -> false;
 
     private final Replica replica;
 
@@ -51,21 +41,25 @@ public final class JournalReader {
     /**
      * Merges the next record of the journal into the replica.
      *
-     * @param writtenMillis the time at which the record was written, by this node's clock. The remaining lifetimes in
+     * @param writtenMillis the time at which the record was written, in cluster time. The remaining lifetimes in
      *     the record are counted from then.
      */
     public void read(State piece, long writtenMillis) {
         merge(piece.delta(), writtenMillis);
         merge(piece.beyondGaps(), writtenMillis);
+        Delta unproven = piece.unproven();
+        if (unproven != null) {
+            replica.unprovenRanges().replaceAll(unproven);
+        }
     }
 
     private void merge(Delta delta, long writtenMillis) {
         for (Run segment : delta.heldAt(writtenMillis).runs()) {
             if (segment.isEnd()) {
-                segment.deleted().forEach(write -> applyRemoval(write, segment.origin()));
+                segment.deleted().forEach(write -> applyRemoval(write, segment));
             } else {
                 // Owned values stay hidden until their owner is seen again. No timestamp is refused as too high.
-                replica.apply(segment.orphaned(), Long.MAX_VALUE, discardedUpdates);
+                replica.restore(segment.orphaned(), discardedUpdates);
             }
             discardedUpdates.clear();
         }
@@ -75,10 +69,15 @@ public final class JournalReader {
      * Applies the record of a value that was removed without leaving a tombstone. The journal may have restored that
      * value or an older one of its key; either is removed.
      */
-    private void applyRemoval(DormantTombstone removed, NodeId origin) {
+    private void applyRemoval(DormantTombstone removed, Run end) {
         KeyIndex keyIndex = replica.keyIndex();
+        if (end.hasDroppedValues()) {
+            History history = keyIndex.histories().getOrCreate(end.origin());
+            history.markDropped(removed.timestamp());
+            keyIndex.histories().retireIfFinished(history);
+        }
         Entry held = keyIndex.entries().findByKeyHash(removed.keyHash());
-        if (held != null && held.version().compareTo(new Version(removed.timestamp(), origin)) <= 0) {
+        if (held != null && held.version().compareTo(new Version(removed.timestamp(), end.origin())) <= 0) {
             keyIndex.dropOlderValue(removed, keyIndex.histories().getOrCreate(held.origin()));
             keyIndex.histories().retireIfFinished(keyIndex.histories().getOrCreate(held.origin()));
         }
@@ -94,18 +93,17 @@ public final class JournalReader {
         histories.forgetRetired();
     }
 
-    /** Expires the values whose lifetime has ended by this time. */
-    public void expire(long nowMillis) {
+    /** Hides the values whose lifetime has ended by this time. They are kept, since the clock may be wrong. */
+    public void hideExpired(long nowMillis) {
         for (Entry entry : replica.tombstonesAndExpiring()) {
-            if (!entry.isTombstone() && entry.isOverAt(nowMillis)) {
-                replica.expire(entry);
+            if (entry.isShown() && entry.isOverAt(nowMillis)) {
+                replica.replace(entry, entry.orphaned(true));
             }
         }
     }
 
-    /** Expires the values whose lifetime has ended by {@code nowMillis}, and sets the limits for further writes. */
-    public void finish(long nowMillis, Limits limits) {
-        expire(nowMillis);
+    /** Sets the limits for further writes. */
+    public void setLimits(Limits limits) {
         replica.setLimits(limits);
     }
 

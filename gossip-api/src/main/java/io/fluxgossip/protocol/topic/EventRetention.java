@@ -35,7 +35,9 @@ record EventRetention(KeptEvents events, Replica replica) implements Retention {
     public void onModeSwitched(Mode mode) {}
 
     @Override
-    public void onClockChecked() {}
+    public List<Update> onClockChecked(boolean hasSlept) {
+        return List.of();
+    }
 
     @Override
     public List<Update> expireDue(long timerMillis) {
@@ -71,14 +73,6 @@ record EventRetention(KeptEvents events, Replica replica) implements Retention {
     public boolean isUpdatingOwnedValues() {
         return false;
     }
-
-    @Override
-    public boolean mayHaveMissedDeletes() {
-        return false;
-    }
-
-    @Override
-    public void onOpenedAtMember() {}
 
     @Override
     public void close() {

@@ -11,10 +11,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Expires the values of one topic that have a lifetime. It keeps the held ones sorted by the end of their lifetime,
  * with a timer for the earliest. Each node counts the remaining time itself, and sends nothing when a value expires.
+ * A value among the {@link UnconfirmedLifetimes} is only hidden at its end.
  */
 final class Expiries {
 
@@ -28,11 +31,16 @@ final class Expiries {
     private final ExpiryTimers timers;
     private final Replica replica;
     private final TreeSet<Entry> byExpiry = new TreeSet<>(EARLIEST_FIRST);
+    private final UnconfirmedLifetimes unconfirmed;
+
+    /** The values whose lifetime has ended while it was unconfirmed. They are not in {@link #byExpiry}. */
+    private final TreeSet<Entry> hidden = new TreeSet<>(EARLIEST_FIRST);
 
     Expiries(CoreContext context, String topic, Replica replica) {
         this.context = context;
         this.timers = new ExpiryTimers(context, topic);
         this.replica = replica;
+        this.unconfirmed = new UnconfirmedLifetimes(context, replica);
     }
 
     private static boolean isTimed(Entry entry) {
@@ -53,11 +61,58 @@ final class Expiries {
         Entry entry = update.entry();
         if (previous != null && isTimed(previous)) {
             byExpiry.remove(previous);
+            if (!unconfirmed.isEmpty() || !hidden.isEmpty()) {
+                forgetUnconfirmed(previous, entry);
+            }
         }
         if (entry != null && isTimed(entry) && !entry.isTombstone()) {
-            byExpiry.add(entry);
+            (entry.isShown() || entry.isOwned() ? byExpiry : hidden).add(entry);
             arm();
         }
+    }
+
+    private void forgetUnconfirmed(Entry previous, @Nullable Entry next) {
+        hidden.remove(previous);
+        if (next == null || next.isTombstone() || !next.isSameWriteAs(previous)) {
+            unconfirmed.remove(previous);
+        }
+    }
+
+    /**
+     * Records that the age of all held values is known only from this node's clock.
+     *
+     * @param leadMillis what has to be added to their ends to get cluster time
+     */
+    void markAllUnconfirmed(long leadMillis) {
+        unconfirmed.addAll(byExpiry, leadMillis);
+        unconfirmed.addAll(hidden, leadMillis);
+        arm();
+    }
+
+    /** Moves unconfirmed ends to the cluster time, and returns the updates. Once that is confirmed, they are final. */
+    List<Update> followClock() {
+        if (unconfirmed.isEmpty()) {
+            return List.of();
+        }
+        List<Update> updates = unconfirmed.followClock();
+        if (context.physicalClock().isConfirmed()) {
+            unconfirmed.clear();
+            arm();
+        }
+        return updates;
+    }
+
+    /** Expires hidden values until a condition holds or none is left, and returns the updates. */
+    List<Update> expireHiddenUntil(BooleanSupplier hasRoom) {
+        List<Update> updates = new ArrayList<>();
+        while (!hidden.isEmpty() && !hasRoom.getAsBoolean()) {
+            updates.add(replica.expire(hidden.pollFirst()));
+        }
+        return updates;
+    }
+
+    boolean hasUnconfirmed() {
+        return !unconfirmed.isEmpty();
     }
 
     boolean hasValuesWithLifetime() {
@@ -65,8 +120,12 @@ final class Expiries {
     }
 
     private void arm() {
+        long dueMillis =
+                unconfirmed.isEmpty() && !hidden.isEmpty() ? context.leaseMillis() : unconfirmed.nextCertainEndMillis();
         if (!byExpiry.isEmpty()) {
-            timers.arm(endMillis(byExpiry.first()));
+            timers.arm(Math.min(dueMillis, endMillis(byExpiry.first())));
+        } else if (!hidden.isEmpty()) {
+            timers.arm(dueMillis);
         }
     }
 
@@ -78,12 +137,32 @@ final class Expiries {
     List<Update> expireDue(long atMillis) {
         timers.fired(atMillis);
         List<Update> updates = new ArrayList<>();
-        while (updates.size() < MAX_PER_BATCH
-                && !byExpiry.isEmpty()
-                && byExpiry.first().isOverAt(context.leaseMillis())) {
-            updates.add(replica.expire(byExpiry.pollFirst()));
+        while (updates.size() < MAX_PER_BATCH) {
+            Update update = endNext();
+            if (update == null) {
+                break;
+            }
+            // The value must have left all sets before the next one is chosen.
+            onUpdate(update);
+            updates.add(update);
         }
         arm();
         return updates;
+    }
+
+    /** Expires or hides one value that is due, and returns the update; null if none is due. */
+    private @Nullable Update endNext() {
+        if (!byExpiry.isEmpty() && byExpiry.first().isOverAt(context.leaseMillis())) {
+            Entry value = byExpiry.first();
+            if (!unconfirmed.contains(value)) {
+                return replica.expire(value);
+            }
+            return value.isOwned() ? replica.drop(value) : replica.replace(value, value.orphaned(true));
+        }
+        if (unconfirmed.isEmpty()) {
+            return hidden.isEmpty() ? null : replica.expire(hidden.first());
+        }
+        Entry expired = unconfirmed.pollCertainlyExpired();
+        return expired == null ? null : replica.expire(expired);
     }
 }

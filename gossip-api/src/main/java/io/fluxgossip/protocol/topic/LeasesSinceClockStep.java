@@ -60,8 +60,7 @@ final class LeasesSinceClockStep {
             if (held != null && lease != null && lease.endMillis() == endMillis) {
                 long laterMillis = endMillis + Math.min(millis, Long.MAX_VALUE - endMillis);
                 Lease later = new Lease(lease.ttlMillis(), laterMillis, lease.owned(), lease.orphaned());
-                updates.add(replica.replace(
-                        held, new Entry(key, held.value(), held.timestamp(), held.origin(), later, held.seenMillis())));
+                updates.add(replica.replace(held, held.withLease(later)));
             }
         });
         return updates;

@@ -26,8 +26,12 @@ sealed interface Retention permits StateRetention, EventRetention {
 
     void onModeSwitched(Mode mode);
 
-    /** Called when the wall clock may have been set or corrected. */
-    void onClockChecked();
+    /**
+     * Called when the wall clock may have been set or corrected. Returns the values whose ends that has moved.
+     *
+     * @param hasSlept whether the time for lifetimes has just jumped forward
+     */
+    List<Update> onClockChecked(boolean hasSlept);
 
     /**
      * Ends the entries whose time has come.
@@ -39,7 +43,7 @@ sealed interface Retention permits StateRetention, EventRetention {
     /** Removes the writes of an origin after a watermark. */
     List<Update> rewind(NodeId origin, long watermark);
 
-    /** Drops the values of absent owners until there is room. */
+    /** Drops the values that readers do not see, such as those of absent owners, until there is room. */
     List<Update> dropHiddenUntil(BooleanSupplier hasRoom);
 
     /** Whether room becomes free by itself. */
@@ -53,12 +57,6 @@ sealed interface Retention permits StateRetention, EventRetention {
 
     /** Whether owned values are still to be hidden or shown after a change of the members. */
     boolean isUpdatingOwnedValues();
-
-    /** See {@link Tombstones#mayHaveMissedDeletes}. */
-    boolean mayHaveMissedDeletes();
-
-    /** Called when a member has opened the topic that had it closed. */
-    void onOpenedAtMember();
 
     /** Cancels the scheduled work. */
     void close();

@@ -6,6 +6,7 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.CoreContext;
+import io.fluxgossip.protocol.context.PhysicalClock;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.message.HashedWrite;
@@ -21,13 +22,11 @@ final class StateRetention implements Retention {
 
     private final Replica replica;
     private final Peers peers;
+    private final PhysicalClock clock;
     private final DroppedValues droppedValues;
     private final Tombstones tombstones;
     private final Expiries expiries;
     private final OwnedEntries owned;
-
-    /** Whether a member that opens the topic may restore entries whose deletes it has missed. */
-    private final boolean isDurable;
 
     StateRetention(CoreContext context, TopicConfig config, Replica replica, Peers peers, DroppedValues droppedValues) {
         this.replica = replica;
@@ -36,19 +35,31 @@ final class StateRetention implements Retention {
         this.tombstones = new Tombstones(context, config, replica);
         this.expiries = new Expiries(context, config.name(), replica);
         this.owned = new OwnedEntries(context, config.name(), replica, peers);
-        this.isDurable = config.isDurable();
+        this.clock = context.physicalClock();
     }
 
     /** Schedules the expiry and purging of entries that were read from a journal, as for received ones. */
     void trackRestoredEntries() {
-        replica.assumeUnknownDeletes();
-        tombstones.assumeMissedDeletes();
+
         replica.onMembersChanged(peers.all(), List.of());
         onUpdates(replica.tombstonesAndExpiring().stream()
                 .map(entry -> Update.of(entry, null))
                 .toList());
+        expiries.markAllUnconfirmed(/* leadMillis= */ 0); // Records are dated in cluster time.
+        onUpdates(expiries.followClock());
+        expireAllDue();
         owned.recheckAll();
         droppedValues.scheduleIfDue();
+    }
+
+    boolean hasUnconfirmedLifetimes() {
+        return expiries.hasUnconfirmed();
+    }
+
+    private void expireAllDue() {
+        for (List<Update> ended = expiries.expireDue(0); !ended.isEmpty(); ended = expiries.expireDue(0)) {
+            onUpdates(ended);
+        }
     }
 
     @Override
@@ -73,10 +84,7 @@ final class StateRetention implements Retention {
 
     @Override
     public List<Update> onMembersChanged() {
-        if (!peers.observers().containsAll(peers.arrived())) {
-            onOpenedAtMember();
-        }
-        peers.earliestDepartureOfReturned().ifPresent(tombstones::onMemberReturned);
+
         List<Update> updates = owned.onMembersChanged() ? owned.processDue() : List.of();
         if (!peers.arrived().isEmpty()) {
             droppedValues.scheduleIfDue();
@@ -90,8 +98,12 @@ final class StateRetention implements Retention {
     }
 
     @Override
-    public void onClockChecked() {
+    public List<Update> onClockChecked(boolean hasSlept) {
         tombstones.onClockChecked();
+        if (hasSlept && !clock.isConfirmed()) {
+            expiries.markAllUnconfirmed(clock.ageingLeadMillis());
+        }
+        return expiries.followClock();
     }
 
     @Override
@@ -108,7 +120,9 @@ final class StateRetention implements Retention {
 
     @Override
     public List<Update> dropHiddenUntil(BooleanSupplier hasRoom) {
-        return owned.dropHiddenUntil(hasRoom);
+        List<Update> updates = expiries.expireHiddenUntil(hasRoom);
+        updates.addAll(owned.dropHiddenUntil(hasRoom));
+        return updates;
     }
 
     @Override
@@ -131,18 +145,6 @@ final class StateRetention implements Retention {
     @Override
     public boolean isUpdatingOwnedValues() {
         return owned.hasDueKeys();
-    }
-
-    @Override
-    public boolean mayHaveMissedDeletes() {
-        return tombstones.mayHaveMissedDeletes();
-    }
-
-    @Override
-    public void onOpenedAtMember() {
-        if (isDurable) {
-            tombstones.assumeMissedDeletes();
-        }
     }
 
     @Override

@@ -178,7 +178,7 @@ class AnswersTest {
 
     @Test
     void agreementIsReturnedToAWatcherUntilItIsComplete() {
-        bothHold(X, 5, "k");
+        bothHold(X, TwoCores.NOW << Version.COUNTER_BITS, "k");
         cores.coreA.watchAgreement(TwoCores.NOW, TwoCores.TOPIC, true);
         Message.Exchange round = exchangeOfNextRound();
         Message.Answer first = cores.coreB.answer(TwoCores.NOW, cores.a, round).answer();

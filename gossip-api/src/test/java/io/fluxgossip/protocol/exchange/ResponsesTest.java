@@ -96,7 +96,10 @@ class ResponsesTest {
     @Test
     void forgotResponseMakesTheNextRoundSendTheFullDigest() {
         cores = new TwoCores(TOPIC.withReconciliation(Reconciliation.perPeer()), NodeConfig.DELTA_BYTES);
-        cores.coreB.receive(TwoCores.NOW, X, new Message.Push(TwoCores.TOPIC, delta(X, 0, 5, "k")));
+        cores.coreB.receive(
+                TwoCores.NOW,
+                X,
+                new Message.Push(TwoCores.TOPIC, delta(X, 0, TwoCores.NOW << Version.COUNTER_BITS, "k")));
         receive();
         assertThat(baseOfRound()).isZero();
         receive();

@@ -44,16 +44,4 @@ class AbsencesTest {
         assertThat(joiner.millisUntilAbsentFor(GONE, 10 * MINUTE, 120 * MINUTE + 1))
                 .isEqualTo(MINUTE - 1);
     }
-
-    @Test
-    void restartedNodeLearnsForHowLongItsLastRunWasAbsent() {
-        witness.onDeparture(GONE, 90 * MINUTE);
-        witness.onDeparture(new NodeId("gone", 2), 100 * MINUTE);
-        witness.onDeparture(new NodeId("other", 1), 110 * MINUTE);
-        assertThat(joiner.queryEarlierRun("gone", 120 * MINUTE)).isZero();
-
-        queryWitness(120 * MINUTE);
-
-        assertThat(joiner.queryEarlierRun("gone", 121 * MINUTE)).isEqualTo(20 * MINUTE);
-    }
 }

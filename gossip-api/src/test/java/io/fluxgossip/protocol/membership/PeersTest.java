@@ -38,18 +38,6 @@ class PeersTest {
     }
 
     @Test
-    void returningPeersReportTheEarliestDepartureTime() {
-        peers.set(view("a", "b", "c", "d"), 10);
-        assertThat(peers.earliestDepartureOfReturned()).isEmpty();
-        peers.set(view("a", "b", "d"), 20);
-        peers.set(view("a", "d"), 30);
-        peers.set(view("a", "b", "c", "d"), 40);
-        assertThat(peers.earliestDepartureOfReturned()).hasValue(20);
-        peers.set(view("a", "b", "c", "d", "e"), 50);
-        assertThat(peers.earliestDepartureOfReturned()).as("e is new").isEmpty();
-    }
-
-    @Test
     void anOriginIsPresentWhileItsNodeIs() {
         peers.set(view("a", "d"), 0);
         assertThat(peers.isPresent(MembershipFixture.id("a").nextHistory())).isTrue();

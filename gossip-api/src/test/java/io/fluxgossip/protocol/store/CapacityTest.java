@@ -139,6 +139,7 @@ class CapacityTest {
 
     @Test
     void roomForRefusedEntriesIsJudgedByTheSmallest() {
+        capacity.setPartial(true);
         receive("a", 900);
         assertThat(receive("bb", 400) + receive("c", 200) + receive("d", 300)).isZero();
         assertThat(capacity.refusedKeys()).isEqualTo(3);
@@ -152,6 +153,7 @@ class CapacityTest {
 
     @Test
     void exceededLimitsAreNamedAndComparedWithAMemberUntilTheyAreForgotten() {
+        capacity.setPartial(true);
         receive("abcde", 250);
         receive("a", 251);
 
@@ -168,6 +170,7 @@ class CapacityTest {
 
     @Test
     void reasonOfARefusalNamesTheExceededLimitOnlyForAFullTopic() {
+        capacity.setPartial(true);
         receive("abcde", 10);
 
         assertThat(MergeResult.Refusal.TOPIC_FULL.reason(capacity))

@@ -123,6 +123,7 @@ class DroppedValueMarksTest {
     @Test
     void hiddenValueWithoutRoomStaysMarkedUntilItFits() {
         Replica small = withRoomFor(1);
+        small.capacity().setPartial(true);
         small.setMembers(JournalReader.NO_MEMBERS);
         assertThat(receive(small, both().orphaned()).refusal()).isEqualTo(MergeResult.Refusal.NONE);
         small.setMembers(MemberKnowledge.ALL_PRESENT);

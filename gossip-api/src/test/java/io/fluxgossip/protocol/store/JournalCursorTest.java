@@ -64,7 +64,7 @@ class JournalCursorTest {
     private Replica read() {
         JournalReader reader = new JournalReader("t", new NodeId("a", 2));
         journal.forEach(piece -> reader.read(piece, 0));
-        reader.finish(0, Limits.DEFAULT);
+        reader.setLimits(Limits.DEFAULT);
         return reader.replica();
     }
 
@@ -108,17 +108,7 @@ class JournalCursorTest {
 
     @Test
     void watermarkOfRetiredOriginIsJournaled() {
-        replica.setMembers(new MemberKnowledge() {
-            @Override
-            public boolean isPresent(NodeId origin) {
-                return origin.equals(A);
-            }
-
-            @Override
-            public boolean mayHaveMissedDeletes() {
-                return false;
-            }
-        });
+        replica.setMembers(A::equals);
         receive(new Run(B, 0, 5, List.of(entryOfB("k", 4))));
         write("newer", 10);
         assertThat(replica.histories()).doesNotContainKey(B);
@@ -200,7 +190,7 @@ class JournalCursorTest {
     void copyForAReopenedTopicHasAllPieces() {
         receiveLargeHistory();
         JournalReader reader = new JournalReader("t", new NodeId("a", 2));
-        cursor.copyTo(reader, 0);
+        cursor.copyTo(reader, 0, 0);
         assertThat(reader.replica().size()).isEqualTo(100);
     }
 

@@ -6,11 +6,11 @@ import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
 import org.junit.jupiter.api.Test;
 
-/** The evidence of deletes is bounded, and a forgotten delete still keeps its value from returning. */
+/** The evidence of deletes is bounded. */
 class PurgedDeletesTest {
 
     @Test
-    void oldestDeleteBeyondTheLimitLeavesOnlyItsTimestamp() {
+    void oldestDeleteBeyondTheLimitIsForgotten() {
         PurgedDeletes deletes = new PurgedDeletes();
         for (long key = 0; key <= PurgedDeletes.MAX_REMEMBERED; key++) {
             deletes.add(key, new Version(100 + key, new NodeId("x", 1)));
@@ -18,6 +18,5 @@ class PurgedDeletesTest {
 
         assertThat(deletes.versionOf(0)).isNull();
         assertThat(deletes.versionOf(1)).isNotNull();
-        assertThat(deletes.unknownUpTo()).isEqualTo(100);
     }
 }

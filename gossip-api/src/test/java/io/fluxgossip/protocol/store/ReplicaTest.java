@@ -45,8 +45,11 @@ class ReplicaTest {
     private static final NodeId Y = new NodeId("y", 1);
     private static final List<NodeId> OTHERS = List.of(X, Y, new NodeId("z", 1));
 
+    /** Returns a replica whose limits apply to received entries exactly. */
     private static Replica replica(Limits limits) {
-        return Replica.empty(TopicConfig.of("t").withLimits(limits), SELF);
+        Replica replica = Replica.empty(TopicConfig.of("t").withLimits(limits), SELF);
+        replica.capacity().setPartial(true);
+        return replica;
     }
 
     private static MergeResult receive(
@@ -125,7 +128,10 @@ class ReplicaTest {
     private static void check(Replica replica) {
         List<Entry> held = held(replica);
         assertThat(replica.bytes())
-                .isEqualTo(held.stream().mapToLong(Entry::payloadBytes).sum());
+                .isEqualTo(held.stream()
+                        .filter(entry -> !entry.isTombstone())
+                        .mapToLong(Entry::payloadBytes)
+                        .sum());
         assertThat(replica.size())
                 .isEqualTo((int) held.stream().filter(Entry::isShown).count());
         assertThat(replica.liveEntries()).hasSize(replica.size());
@@ -420,17 +426,6 @@ class ReplicaTest {
     void absenceOfAnOldValueCountsAsADeleteUnlessANewerWriteWasRefused(boolean hasRefused, int applied) {
         Replica replica = Replica.forRestore("t", SELF);
         replica.setLimits(Limits.DEFAULT.withMaxEntryBytes(100));
-        replica.setMembers(new MemberKnowledge() {
-            @Override
-            public boolean isPresent(NodeId origin) {
-                return true;
-            }
-
-            @Override
-            public boolean mayHaveMissedDeletes() {
-                return true;
-            }
-        });
         receive(replica, new Run(X, 0, 5, List.of(), List.of(), 5));
         if (hasRefused) {
             receive(replica, Y, 6, "k", "v".repeat(200));

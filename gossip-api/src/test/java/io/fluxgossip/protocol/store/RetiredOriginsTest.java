@@ -42,17 +42,7 @@ class RetiredOriginsTest {
     }
 
     private void setMembers(Replica some) {
-        some.setMembers(new MemberKnowledge() {
-            @Override
-            public boolean isPresent(NodeId origin) {
-                return present.contains(origin);
-            }
-
-            @Override
-            public boolean mayHaveMissedDeletes() {
-                return false;
-            }
-        });
+        some.setMembers(present::contains);
     }
 
     private static void receive(Replica some, NodeId origin, long after, long timestamp, @Nullable Bytes value) {

@@ -11,6 +11,7 @@ import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.internal.Hashing;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
@@ -35,20 +36,10 @@ class RunMergeTest {
     private static final long PURGED_UP_TO = 7;
 
     private final Replica replica = Replica.empty(TopicConfig.of("t"), SELF);
-    private boolean deletesWereMissed = true;
+
     private boolean originsArePresent = true;
 
-    private final MemberKnowledge members = new MemberKnowledge() {
-        @Override
-        public boolean isPresent(NodeId origin) {
-            return originsArePresent;
-        }
-
-        @Override
-        public boolean mayHaveMissedDeletes() {
-            return deletesWereMissed;
-        }
-    };
+    private final MemberKnowledge members = origin -> originsArePresent;
 
     @BeforeEach
     void setUpMembers() {
@@ -63,7 +54,7 @@ class RunMergeTest {
      * Makes all writes of x up to 9 known, none of them current, and any key possibly deleted up to the GC watermark.
      */
     private void purge() {
-        replica.assumeUnknownDeletes();
+
         receive(new Run(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
     }
 
@@ -169,7 +160,7 @@ class RunMergeTest {
     @Test
     void segmentIsStillAppliedAfterItEmptiesItsOwnHistory() {
         originsArePresent = false;
-        replica.assumeUnknownDeletes();
+
         receive(new Run(X, 0, 3, List.of(write(3, Bytes.EMPTY))));
         receive(new Run(X, 3, 9, List.of(), List.of(), PURGED_UP_TO));
         Entry later = new Entry(Bytes.utf8("later"), Bytes.EMPTY, new Version(10, X));
@@ -179,11 +170,21 @@ class RunMergeTest {
     }
 
     @Test
-    void knownUnheldWriteIsRestoredIfAllPurgedDeletesWereOfOtherKeys() {
-        receive(new Run(X, 0, 9, List.of(), List.of(new DormantTombstone(1, PURGED_UP_TO)), 0));
-        replica.purgeUpTo(PURGED_UP_TO);
+    void knownUnheldWriteOfAnUnprovenRangeIsRestored() {
+        purge();
+        replica.unprovenRanges().add(X, 4, 5);
+
         assertThat(receiveWriteAt(5).purgedWrites()).isEmpty();
         assertThat(replica.size()).isOne();
+    }
+
+    @Test
+    void rememberedDeleteCountsInAnUnprovenRange() {
+        receive(new Run(X, 0, 9, List.of(), List.of(hashed(PURGED_UP_TO)), 0));
+        replica.unprovenRanges().add(X, 0, 9);
+        replica.purgeUpTo(PURGED_UP_TO);
+
+        assertThat(receiveWriteAt(5).purgedWrites()).containsExactly(hashed(5));
     }
 
     @Test
@@ -195,26 +196,27 @@ class RunMergeTest {
 
     @Test
     void unknownWriteBelowTheGcWatermarkIsApplied() {
-        replica.assumeUnknownDeletes();
+
         receive(new Run(Y, 0, 9, List.of(), List.of(), PURGED_UP_TO));
         assertThat(receiveWriteAt(5).purgedWrites()).isEmpty();
         assertThat(replica.size()).isOne();
     }
 
     @Test
-    void knownUnheldWriteIsRestoredIfNoMemberMissedDeletes() {
+    void observerRestoresEachKnownUnheldWrite() {
         purge();
-        deletesWereMissed = false;
+        replica.setRole(Role.OBSERVER);
+
         assertThat(receiveWriteAt(5).purgedWrites()).isEmpty();
         assertThat(replica.size()).isOne();
     }
 
     @Test
-    void expiringValueIsNotDroppedByAPeersDeletionReport() {
+    void expiringValueIsDroppedByAPeersDeletionReport() {
         Entry leased = new Entry(KEY, Bytes.EMPTY, new Version(5, X), 1_000);
         receive(new Run(X, 0, 5, List.of(leased)));
         receive(Run.end(X, hashed(5), PURGED_UP_TO));
-        assertThat(replica.size()).isOne();
+        assertThat(replica.size()).isZero();
     }
 
     @Test
@@ -315,7 +317,7 @@ class RunMergeTest {
         writeHere();
         receive(new Run(Y, 0, 6, List.of(), List.of(hashed(6)), 0));
         receive(new Run(X, 0, 9, List.of(), List.of(), PURGED_UP_TO));
-        deletesWereMissed = false;
+        replica.setRole(Role.OBSERVER); // A member would recognize the value.
         receiveWriteAt(4);
         assertThat(replica.size()).isOne();
         receive(new Run(SELF, 0, 5, List.of(new Entry(KEY, Bytes.EMPTY, new Version(5, SELF)))));

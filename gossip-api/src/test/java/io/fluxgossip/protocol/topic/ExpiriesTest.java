@@ -12,6 +12,7 @@ import io.fluxgossip.model.internal.NodeConfig;
 import io.fluxgossip.protocol.context.CoreContext;
 import io.fluxgossip.protocol.context.Effect;
 import io.fluxgossip.protocol.context.PendingWrite;
+import io.fluxgossip.protocol.context.Role;
 import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Delta;
@@ -162,6 +163,7 @@ class ExpiriesTest {
         DormantTombstone deleted = new DormantTombstone(written.key().longHash(), 6);
         node.receive(new Run(other, 5, 6, List.of(), List.of(deleted), 0));
         node.replica.purgeUpTo(6);
+        node.replica.setRole(Role.OBSERVER); // A member would recognize the value.
         node.at(20);
         node.receive(new Run(other, 4, 5, List.of(written)));
         node.at(100);

@@ -388,7 +388,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
                 !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
         // "The clock of a node without other members jumps forward. The node assumes that this time has passed, so
         // values expire."
-        long earliest = write.at + write.lifetime - EXPIRY_TOLERANCE - Math.max(world.clockJumpsAlone, journalError());
+        long earliest = write.at + write.lifetime - EXPIRY_TOLERANCE - world.clockJumpsAlone;
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
                 || (write.lifetime > 0 && world.now() >= earliest);
     }
@@ -399,20 +399,11 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         long latest = write.appliedAt
                 + write.lifetime
                 + EXPIRY_TOLERANCE
-                + journalError()
                 + world.roundTrips(2)
                 + world.delays
                 - write.delaysBefore;
         return (write.lifetime > 0 && world.now() > latest)
                 || (write.isOwned && !write.writer.isUp() && world.calmFor() > World.SPREAD);
-    }
-
-    /**
-     * Returns by how much a restart may shift the end of a lifetime. "The node ages stored values by its own clock, so
-     * their lifetimes end earlier or later by as much."
-     */
-    private long journalError() {
-        return plan.has(Feature.DURABLE) ? world.clockJumps : 0;
     }
 
     /** Whether the members may have forgotten that this write has deleted or replaced a value. */

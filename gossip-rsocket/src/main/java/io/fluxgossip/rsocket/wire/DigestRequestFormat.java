@@ -5,6 +5,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Fingerprint;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.AgreementView;
+import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestRequest.Changed;
 import io.fluxgossip.protocol.message.DigestRequest.Compare;
@@ -14,6 +15,7 @@ import io.fluxgossip.protocol.message.DigestRequest.Full;
 import io.fluxgossip.protocol.message.DigestRequest.Graft;
 import io.fluxgossip.protocol.message.DigestRequest.Hashed;
 import io.fluxgossip.protocol.message.HashedVersion;
+import io.fluxgossip.protocol.message.Run;
 import io.fluxgossip.protocol.message.SketchKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +48,13 @@ final class DigestRequestFormat {
     private static final int OUTRIGHT = 11 << Tags.SHIFT | Tags.VARINT;
     private static final int LISTING = 12 << Tags.SHIFT | Tags.LENGTH;
     private static final int WRITES = 13 << Tags.SHIFT | Tags.LENGTH;
+
+    /** Turns an empty FRAGMENT into a request for a proof. */
+    private static final int PROOF = 14 << Tags.SHIFT | Tags.LENGTH;
+
+    // Fields of ProofRequest
+    private static final int PROOF_RANGES = 1 << Tags.SHIFT | Tags.LENGTH;
+    private static final int PROOF_WANTS_RETIRED = 2 << Tags.SHIFT | Tags.VARINT;
 
     // Fields of Writes: single writes that the sender lacks or offers
     private static final int WRITES_KEY = 1 << Tags.SHIFT | Tags.LENGTH;
@@ -124,6 +133,31 @@ final class DigestRequestFormat {
         public FieldWriter writes(DigestRequest.Writes writes) {
             return out.nested(WRITES, writes, DigestRequestFormat::writeWrites);
         }
+
+        @Override
+        public FieldWriter proof(DigestRequest.Proof proof) {
+            return out.nested(FRAGMENT, Digest.EMPTY, DigestFormat::write)
+                    .nested(PROOF, proof, DigestRequestFormat::writeProof);
+        }
+    }
+
+    private static void writeProof(DigestRequest.Proof proof, FieldWriter out) {
+        RunFormat.writeAll(PROOF_RANGES, proof.ranges(), out);
+        out.flag(PROOF_WANTS_RETIRED, proof.wantsRetired());
+    }
+
+    /** Reads a request without its topic. */
+    private static DigestRequest.Proof readProof(FieldReader in) {
+        List<Run> ranges = new ArrayList<>();
+        boolean wantsRetired = false;
+        for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
+            switch (tag) {
+                case PROOF_RANGES -> ranges.add(in.nested(RunFormat::read));
+                case PROOF_WANTS_RETIRED -> wantsRetired = in.flag();
+                default -> in.skip(tag);
+            }
+        }
+        return new DigestRequest.Proof("", new Delta(ranges), wantsRetired);
     }
 
     private static void writeChanged(Changed changed, FieldWriter out) {
@@ -236,6 +270,7 @@ final class DigestRequestFormat {
         long state = 0;
         boolean outright = false;
         AgreementView holders = AgreementView.NONE;
+        DigestRequest.Proof proof = null;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
@@ -254,6 +289,7 @@ final class DigestRequestFormat {
                     form = in.oneOf(form, DigestRequestFormat::readListing, (name, listing) -> listing.apply(name));
                 case WRITES ->
                     form = in.oneOf(form, DigestRequestFormat::readWrites, (name, writes) -> writes.apply(name));
+                case PROOF -> proof = in.nested(DigestRequestFormat::readProof);
                 case OUTRIGHT -> outright = in.flag();
                 case GRAFT -> form = in.oneOf(form, DigestFormat::read, Graft::new);
                 default -> in.skip(tag);
@@ -261,6 +297,9 @@ final class DigestRequestFormat {
         }
         DigestRequest request = in.required("form of digest request", form).apply(in.required("topic", topic));
         // Add the fields that are outside the oneof to the form that they belong to.
+        if (request instanceof Fragment && proof != null) {
+            return new DigestRequest.Proof(request.topic(), proof.ranges(), proof.wantsRetired());
+        }
         if (request instanceof Compare compare) {
             return new Compare(compare.topic(), compare.fingerprint(), outright, holders);
         }

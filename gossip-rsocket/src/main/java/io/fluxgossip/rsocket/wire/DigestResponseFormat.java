@@ -48,6 +48,12 @@ final class DigestResponseFormat {
     /** How much the answering node holds, if it has refused entries. It belongs to the forms DIFFERS and DIVERGED. */
     private static final int OCCUPANCY = 11 << Tags.SHIFT | Tags.LENGTH;
 
+    private static final int PROOF = 12 << Tags.SHIFT | Tags.LENGTH;
+
+    // Fields of Proof
+    private static final int PROOF_UNPROVEN = 1 << Tags.SHIFT | Tags.LENGTH;
+    private static final int PROOF_RETIRED = 2 << Tags.SHIFT | Tags.LENGTH;
+
     // Fields of Occupancy
     private static final int OCCUPANCY_KEYS = 1 << Tags.SHIFT | Tags.VARINT;
     private static final int OCCUPANCY_BYTES = 2 << Tags.SHIFT | Tags.VARINT;
@@ -123,6 +129,11 @@ final class DigestResponseFormat {
             return appendChecksum(listed.state(), out.nested(LISTED, listed, DigestResponseFormat::writeListed));
         }
 
+        @Override
+        public FieldWriter proof(DigestResponse.Proof proof) {
+            return out.nested(PROOF, proof, DigestResponseFormat::writeProof);
+        }
+
         private static FieldWriter appendChecksum(int state, FieldWriter afterForm) {
             return afterForm.number(STATE_CHECKSUM, Integer.toUnsignedLong(state));
         }
@@ -151,6 +162,8 @@ final class DigestResponseFormat {
                 case LISTED ->
                     form = in.oneOf(form, DigestResponseFormat::readListed, (name, listed) -> listed.apply(name));
                 case LACKING -> form = in.oneOf(form, LackingFormat::read, (name, content) -> content.withTopic(name));
+                case PROOF ->
+                    form = in.oneOf(form, DigestResponseFormat::readProof, (name, proof) -> proof.apply(name));
                 case STATE_CHECKSUM -> state = in.number("state");
                 case OCCUPANCY -> occupancy = in.nested(DigestResponseFormat::readOccupancy);
                 default -> in.skip(tag);
@@ -253,5 +266,23 @@ final class DigestResponseFormat {
         long finalState = state;
         AgreementView finalHolders = holders;
         return topic -> new Equal(topic, finalState, finalHolders);
+    }
+
+    private static void writeProof(DigestResponse.Proof proof, FieldWriter out) {
+        RunFormat.writeAll(PROOF_UNPROVEN, proof.unproven(), out);
+        RunFormat.writeAll(PROOF_RETIRED, proof.retired(), out);
+    }
+
+    private static Function<String, DigestResponse> readProof(FieldReader in) {
+        List<Run> unproven = new ArrayList<>();
+        List<Run> retired = new ArrayList<>();
+        for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
+            switch (tag) {
+                case PROOF_UNPROVEN -> unproven.add(in.nested(RunFormat::read));
+                case PROOF_RETIRED -> retired.add(in.nested(RunFormat::read));
+                default -> in.skip(tag);
+            }
+        }
+        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), new Delta(retired));
     }
 }

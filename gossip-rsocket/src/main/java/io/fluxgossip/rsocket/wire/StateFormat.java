@@ -25,6 +25,12 @@ final class StateFormat {
      */
     private static final int BEYOND_GAPS = 4 << Tags.SHIFT | Tags.LENGTH;
 
+    /** Only in a journal: all unproven ranges, if they have changed. */
+    private static final int UNPROVEN = 5 << Tags.SHIFT | Tags.LENGTH;
+
+    // The field of Ranges
+    private static final int RANGES = 1 << Tags.SHIFT | Tags.LENGTH;
+
     private StateFormat() {}
 
     static void write(State state, FieldWriter out) {
@@ -32,6 +38,10 @@ final class StateFormat {
         RunFormat.writeAll(RUNS, state.delta(), out);
         out.flag(LAST, state.last());
         RunFormat.writeAll(BEYOND_GAPS, state.beyondGaps(), out);
+        Delta unproven = state.unproven();
+        if (unproven != null) {
+            out.nested(UNPROVEN, unproven, (ranges, fields) -> RunFormat.writeAll(RANGES, ranges, fields));
+        }
     }
 
     static State read(FieldReader in) {
@@ -39,15 +49,29 @@ final class StateFormat {
         List<Run> runs = new ArrayList<>();
         List<Run> beyondGaps = new ArrayList<>();
         boolean last = false;
+        Delta unproven = null;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
                 case RUNS -> runs.add(in.nested(RunFormat::read));
                 case BEYOND_GAPS -> beyondGaps.add(in.nested(RunFormat::read));
                 case LAST -> last = in.flag();
+                case UNPROVEN -> unproven = in.nested(StateFormat::readRanges);
                 default -> in.skip(tag);
             }
         }
-        return new State(in.required("topic", topic), new Delta(runs), new Delta(beyondGaps), last);
+        return new State(in.required("topic", topic), new Delta(runs), new Delta(beyondGaps), last, unproven);
+    }
+
+    private static Delta readRanges(FieldReader in) {
+        List<Run> ranges = new ArrayList<>();
+        for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
+            if (tag == RANGES) {
+                ranges.add(in.nested(RunFormat::read));
+            } else {
+                in.skip(tag);
+            }
+        }
+        return new Delta(ranges);
     }
 }

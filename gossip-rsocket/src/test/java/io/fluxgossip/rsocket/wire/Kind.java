@@ -94,7 +94,8 @@ enum Kind {
                         any.list(any::topic),
                         TopicState.values()[any.index() % 3]));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
-            case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
+            case STATE ->
+                new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag(), any.flag() ? any.delta() : null));
             case ANNOUNCE ->
                 new Tell(new Announce(
                         any.topic(),

@@ -79,7 +79,8 @@ final class RandomValues {
     }
 
     DigestRequest request() {
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
+            case 9 -> new DigestRequest.Proof(topic(), delta(), flag());
             case 8 -> new DigestRequest.Writes(topic(), key(), versions(), versions());
             case 7 -> new DigestRequest.Listing(topic(), key());
             case 6 -> new DigestRequest.Hashed(topic(), key(), hashed());
@@ -99,7 +100,8 @@ final class RandomValues {
     }
 
     DigestResponse response() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
+            case 8 -> new DigestResponse.Proof(topic(), delta(), delta());
             case 7 -> new DigestResponse.Listed(topic(), key(), hashed(), state());
             case 6 -> new DigestResponse.Sketched(topic(), key(), smallNumber(), symbols(), state());
             case 5 -> new DigestResponse.Found(topic(), delta(), flag());

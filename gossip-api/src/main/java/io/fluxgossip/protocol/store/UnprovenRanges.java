@@ -1,0 +1,133 @@
+package io.fluxgossip.protocol.store;
+
+import io.fluxgossip.model.NodeId;
+import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Delta;
+import io.fluxgossip.protocol.message.Run;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges of histories in which a missing value proves no delete. A segment leaves out the values that were
+ * overwritten, so a node that is catching up lacks their keys until the newer writes arrive. If its source is lost
+ * meanwhile they never do, and another node may still have the old values.
+ *
+ * <p>So each range of old writes is unproven when it arrives. It is proven when this node holds all that a peer holds,
+ * and that peer has the range proven or has received it while it was new. Each origin has at most one range, which has
+ * the form of an empty segment.
+ */
+public final class UnprovenRanges {
+
+    private final Histories histories;
+    private final NavigableMap<NodeId, Run> byOrigin = new TreeMap<>();
+
+    /** The result of {@link #all}; null after a change. */
+    private @Nullable Delta cached = Delta.EMPTY;
+
+    /** The size at which the ranges of forgotten origins are removed. */
+    private int pruneAtSize;
+
+    UnprovenRanges(Histories histories) {
+        this.histories = histories;
+    }
+
+    /** Extends the range of an origin, so that it includes {@code (after, upTo]}. */
+    public void add(NodeId origin, long after, long upTo) {
+        if (byOrigin.size() >= pruneAtSize) {
+            byOrigin.keySet().removeIf(known -> histories.forSending(known) == null);
+            pruneAtSize = 2 * byOrigin.size() + 1;
+        }
+        byOrigin.merge(origin, range(origin, after, upTo), UnprovenRanges::span);
+        cached = null;
+    }
+
+    /** Makes all that has been received unproven. */
+    public void addAllReceived() {
+        List<NodeId> origins = new ArrayList<>(histories.listed().keySet());
+        origins.addAll(histories.recentlyRetired());
+        origins.forEach(origin -> add(origin, 0, histories.knownUpTo(origin)));
+    }
+
+    private static Run range(NodeId origin, long after, long upTo) {
+        return new Run(origin, after, upTo, List.of());
+    }
+
+    private static Run span(Run one, Run other) {
+        return range(one.origin(), Math.min(one.after(), other.after()), Math.max(one.upTo(), other.upTo()));
+    }
+
+    boolean contains(Version version) {
+        Run range = byOrigin.get(version.origin());
+        return range != null && range.after() < version.timestamp() && version.timestamp() <= range.upTo();
+    }
+
+    boolean hasRangeOf(NodeId origin) {
+        return byOrigin.containsKey(origin);
+    }
+
+    public boolean isEmpty() {
+        return byOrigin.isEmpty();
+    }
+
+    public Delta all() {
+        if (cached == null) {
+            cached = new Delta(List.copyOf(byOrigin.values()));
+        }
+        return cached;
+    }
+
+    /** Takes over the ranges of a journal. */
+    void replaceAll(Delta ranges) {
+        byOrigin.clear();
+        ranges.runs().forEach(range -> byOrigin.put(range.origin(), range));
+        cached = null;
+    }
+
+    /**
+     * Returns the parts of a peer's ranges that this node cannot prove either: its own, and what it has not received.
+     */
+    public Delta unprovenPartsOf(Delta asked) {
+        NavigableMap<NodeId, Run> parts = new TreeMap<>();
+        for (Run range : asked.runs()) {
+            Run own = byOrigin.get(range.origin());
+            if (own != null) {
+                addOverlap(range, own.after(), own.upTo(), parts);
+            }
+            addOverlap(range, histories.watermark(range.origin()), Long.MAX_VALUE, parts);
+        }
+        return new Delta(List.copyOf(parts.values()));
+    }
+
+    private static void addOverlap(Run range, long after, long upTo, NavigableMap<NodeId, Run> parts) {
+        long start = Math.max(range.after(), after);
+        long end = Math.min(range.upTo(), upTo);
+        if (start < end) {
+            parts.merge(range.origin(), range(range.origin(), start, end), UnprovenRanges::span);
+        }
+    }
+
+    /**
+     * Applies the answer of a peer whose whole state this node held when it asked. Ranges that have grown since then
+     * stay as they are.
+     *
+     * @param remaining the peer's {@link #unprovenPartsOf} the asked ranges
+     */
+    public void narrow(Delta asked, Delta remaining) {
+        NavigableMap<NodeId, Run> left = new TreeMap<>();
+        remaining.runs().forEach(range -> left.merge(range.origin(), range, UnprovenRanges::span));
+        for (Run range : asked.runs()) {
+            Run own = byOrigin.get(range.origin());
+            if (own != null && range.after() <= own.after() && own.upTo() <= range.upTo()) {
+                byOrigin.remove(own.origin());
+                Run unproven = left.get(own.origin());
+                if (unproven != null) {
+                    addOverlap(own, unproven.after(), unproven.upTo(), byOrigin);
+                }
+                cached = null;
+            }
+        }
+    }
+}
