@@ -22,8 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -220,5 +222,22 @@ class StartsTest {
 
         assertThat(isReadyWithin(ofSeconds(12), a)).isTrue();
         assertThat(a.topic(FLAGS).get("sale")).isEqualTo("on");
+    }
+
+    @Test
+    @Tag("slow")
+    void largeClusterWithoutCallersBecomesReadyWithoutAllDiallingOneMember() {
+        List<String> names = IntStream.range(0, 50).mapToObj(i -> "m" + i).toList();
+        for (String name : names) {
+            start(name, seeds("m0", "m1", "m2"));
+            cluster.advance(Duration.ofMillis(20));
+        }
+
+        cluster.advance(ofSeconds(100));
+
+        assertThat(names).allMatch(name -> cluster.counts(name).connections() <= 25);
+        assertThat(isReadyWithin(
+                        Duration.ZERO, names.stream().map(cluster::node).toArray(GossipNode[]::new)))
+                .isTrue();
     }
 }
