@@ -240,4 +240,40 @@ class StartsTest {
                         Duration.ZERO, names.stream().map(cluster::node).toArray(GossipNode[]::new)))
                 .isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void nodesAreReadyWhenOneThatHasStartedWithThemHasFallenSilentAndFailed(int silentAfterSeconds) {
+        for (String name : List.of("c", "a", "b")) {
+            cluster.add(name, seeds("a", "b", "c"));
+            cluster.advance(Duration.ofMillis(500));
+        }
+        cluster.advance(ofSeconds(silentAfterSeconds));
+        losePower("c");
+        Stream.of("a", "b").forEach(name -> cluster.node(name).topic(FLAGS));
+
+        assertThat(isReadyWithin(ofSeconds(40), cluster.node("a"), cluster.node("b")))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartedNodesWaitForAnOlderMemberThatHasFallenSilentOnlyWithoutAStore(boolean isStored) {
+        MemoryStorage disks = new MemoryStorage(1);
+        TopicSpec<String, String> flags = isStored ? FLAGS.durable() : FLAGS;
+        UnaryOperator<NodeSpec> settings =
+                node -> seeds("a", "b", "old").apply(node).storage(disks);
+        Stream.of("old", "a", "b").forEach(name -> cluster.add(name, settings).topic(flags));
+        cluster.node("old").topic(flags).put("sale", "on").subscribe();
+        cluster.advance(ofMinutes(1));
+        Stream.of("a", "b").forEach(cluster::crash);
+        Stream.of("a", "b").forEach(name -> cluster.restart(name, settings));
+        cluster.advance(ofSeconds(3));
+        cluster.cutSilently(List.of("a", "b"), List.of("old"));
+        Stream.of("a", "b").forEach(name -> cluster.node(name).topic(flags));
+
+        assertThat(isReadyWithin(ofMinutes(5), cluster.node("a"), cluster.node("b")))
+                .isEqualTo(isStored);
+        assertThat(cluster.node("a").topic(flags).containsKey("sale")).isEqualTo(isStored);
+    }
 }

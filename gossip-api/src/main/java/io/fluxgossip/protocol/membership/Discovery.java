@@ -139,6 +139,11 @@ public final class Discovery {
         return member.equals(reporter);
     }
 
+    /** Whether a member had been running for longer than a node is new when this node started. */
+    public boolean hasStartedEarlier(NodeId member) {
+        return member.generation() + DISCOVERY_MILLIS < context.self().generation();
+    }
+
     public boolean isNew() {
         return context.nowMillis() < newUntilMillis();
     }
