@@ -204,4 +204,69 @@ class StopsTest {
 
         assertThat(left).isCompleted();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void topicThatIsOpenedShortlyAfterACrashIsLeftWithoutWaitingForThatMember(boolean isSilent) {
+        cluster.advance(ofSeconds(30));
+        if (isSilent) {
+            cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
+        } else {
+            cluster.crash("n3");
+        }
+        cluster.advance(ofSeconds(1));
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERS);
+        write(topic, 1);
+        cluster.advance(ofSeconds(30));
+
+        CompletableFuture<Void> left = topic.leave().toFuture();
+
+        assertThat(timeOf(left)).isLessThan(ofSeconds(1));
+        assertThat(left).isCompleted();
+    }
+
+    @Test
+    void leaveFailsForTheDeleteOfAnUnknownKeySinceAFailedMemberMayHoldIt() {
+        List<Topic<String, String>> topics = cluster.topics(ORDERS);
+        cluster.advance(ofSeconds(30));
+        cluster.partition("n1");
+        cluster.advance(ofMinutes(2));
+        topics.get(1).put("17", "paid").block();
+        cluster.advance(ofSeconds(1));
+        topics.get(0).remove("17").block();
+
+        assertThatThrownBy(cluster.node("n1")::close).isInstanceOf(NotHandedOverException.class);
+        assertThat(topics.get(1).get("17")).isEqualTo("paid");
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void leaveWaitsForAFailedHolderThatHasOnlyReceived(Mode mode) {
+        cluster.advance(ofSeconds(30));
+        cluster.node("n2").topic(ORDERS.mode(mode));
+        cluster.advance(ofSeconds(1));
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERS.mode(mode));
+        write(topic, 1);
+        cluster.advance(ofSeconds(5));
+        cluster.crash("n2");
+        cluster.advance(ofSeconds(20));
+        write(topic, 2);
+
+        assertThatThrownBy(cluster.node("n1")::close).isInstanceOf(NotHandedOverException.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void leaveWaitsForFailedHoldersOfATopicThatAllHaveOpenedLate(Mode mode) {
+        cluster.advance(ofSeconds(30));
+        Stream.of("n2", "n3").forEach(name -> cluster.node(name).topic(ORDERS.mode(mode)));
+        Topic<String, String> topic = cluster.node("n1").topic(ORDERS.mode(mode));
+        write(topic, 1);
+        cluster.advance(ofSeconds(5));
+        Stream.of("n2", "n3").forEach(cluster::crash);
+        cluster.advance(ofSeconds(20));
+        write(topic, 2);
+
+        assertThatThrownBy(cluster.node("n1")::close).isInstanceOf(NotHandedOverException.class);
+    }
 }

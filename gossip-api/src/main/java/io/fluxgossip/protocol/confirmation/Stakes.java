@@ -78,6 +78,7 @@ record Stakes(
     private Stream<NodeId> lostWithin(OpenTopic topic, long millis) {
         return topic.audits()
                 .lostHolders()
+                .filter(LostHolder::isKnown)
                 .filter(lost -> context.nowMillis() - lost.sinceMillis() < millis)
                 .map(LostHolder::holder)
                 .filter(holder -> !members.hasLeft(holder.name()));

@@ -30,12 +30,18 @@ public final class Audits {
 
     private @Nullable NodeId lastPeer;
 
-    /** A holder that was lost at this time, and of whose name no node has opened the topic since. */
-    public record LostHolder(NodeId holder, long sinceMillis) {}
+    /**
+     * A holder that was lost at this time, and of whose name no node has opened the topic since.
+     *
+     * @param isKnown whether a node of this name is known to have held the topic; otherwise it only may have
+     */
+    public record LostHolder(NodeId holder, long sinceMillis, boolean isKnown) {}
 
-    void onLost(NodeId holder, long nowMillis) {
+    void onLost(NodeId holder, long nowMillis, boolean isKnown) {
+        boolean wasKnown = lost.stream()
+                .anyMatch(earlier -> earlier.isKnown && earlier.holder.name().equals(holder.name()));
         forget(holder.name());
-        lost.add(new LostHolder(holder, nowMillis));
+        lost.add(new LostHolder(holder, nowMillis, isKnown || wasKnown));
         if (lost.size() > MAX_LOST) {
             lost.remove(0);
         }
