@@ -28,31 +28,48 @@ record Stakes(
 
     /** @param latest the transfer of the last writes; null if none has begun */
     boolean isAtStake(OpenTopic topic, @Nullable OutboundCatchUp latest) {
-        if (!terms.matters().test(topic.name())
-                || topic.isKeptOnDisk()
-                || (latest != null && LastCopy.of(latest).isDelivered())) {
+        if (!terms.matters().test(topic.name()) || hasAnotherCopy(topic, latest)) {
             return false;
         }
         boolean hasValues = hasValues(topic, latest);
         if (!hasValues && !topic.hasDeletedLastingValue()) {
             return false;
         }
-        if (!members.discovery().hasJoined() || members.discovery().hasUnmetMembers()) {
+        if (mayHaveUnknownHolders()) {
             return hasValues;
         }
         List<NodeId> silent = latest == null ? List.of() : LastCopy.of(latest).unconfirmedHolders(latest::holdsValues);
-        boolean mayWait = terms.isPatient() || members.present().all().stream().anyMatch(links::isAnswering);
-        if (hasValues
-                && mayWait
-                && (!silent.isEmpty()
-                        || lostWithin(topic, RESTART_MILLIS).findAny().isPresent())) {
-            return true;
+        if (hasValues) {
+            return (mayWait() && hasExpectedHolder(topic, silent)) || haveAllMissedWrites(topic, silent);
         }
-        List<NodeId> takers =
+        // Deletes alone fail the handover only of a node that is on its own.
+        boolean isOnItsOwn = !mayWait() || members.present().isEmpty();
+        return isOnItsOwn && haveAllMissedWrites(topic, silent);
+    }
+
+    private static boolean hasAnotherCopy(OpenTopic topic, @Nullable OutboundCatchUp latest) {
+        return topic.isKeptOnDisk() || (latest != null && LastCopy.of(latest).isDelivered());
+    }
+
+    private boolean mayHaveUnknownHolders() {
+        return !members.discovery().hasJoined() || members.discovery().hasUnmetMembers();
+    }
+
+    /** Returns whether the cluster goes on without this node, or the caller has chosen a time to wait. */
+    private boolean mayWait() {
+        return terms.isPatient() || members.present().all().stream().anyMatch(links::isAnswering);
+    }
+
+    /** Returns whether a holder is silent or restarting. */
+    private boolean hasExpectedHolder(OpenTopic topic, List<NodeId> silent) {
+        return !silent.isEmpty() || lostWithin(topic, RESTART_MILLIS).findAny().isPresent();
+    }
+
+    /** Returns whether there are silent or failed holders, and none of them has received all writes. */
+    private boolean haveAllMissedWrites(OpenTopic topic, List<NodeId> silent) {
+        List<NodeId> absent =
                 Stream.concat(silent.stream(), failedHolders(topic)).toList();
-        return (hasValues || !mayWait || members.present().isEmpty())
-                && !takers.isEmpty()
-                && takers.stream().noneMatch(member -> copies.hasReceivedAll(member, topic));
+        return !absent.isEmpty() && absent.stream().noneMatch(member -> copies.hasReceivedAll(member, topic));
     }
 
     /** An observer hands over only its own writes. */
