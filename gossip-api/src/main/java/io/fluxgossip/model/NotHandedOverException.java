@@ -1,8 +1,8 @@
 package io.fluxgossip.model;
 
 /**
- * Thrown by {@code leave} or {@code close} if the node has left before all other members held what it
- * held.
+ * Thrown by {@code leave} or {@code close} if a node has left the cluster, or a topic, before all other members held
+ * what it held.
  */
 public final class NotHandedOverException extends GossipException {
 
@@ -10,10 +10,10 @@ public final class NotHandedOverException extends GossipException {
 
     /** @param missing which members lack how much */
     public NotHandedOverException(NodeId node, String missing) {
-        super(node + " has left before all others held what it held: " + missing);
+        super(node + " has not completed its handover: " + missing);
     }
 
-    /** Returns false, since the node is closed. */
+    /** Returns false, since the node or the topic is closed. */
     @Override
     public boolean isTransient() {
         return false;

@@ -124,7 +124,7 @@ class StopsTest {
         assertThatThrownBy(left::join)
                 .cause()
                 .isInstanceOf(NotHandedOverException.class)
-                .hasMessageContainingAll("orders", "n2", "n3");
+                .hasMessageContainingAll("has not completed its handover", "orders", "n2", "n3");
     }
 
     private CompletableFuture<Void> leaveDuringAnOutage(Topic<String, String> topic, boolean isOfTopic) {
