@@ -95,7 +95,9 @@ class StopsTest {
                 .orElseThrow();
         node.topic(ORDERS).put("17", "paid").block(ofSeconds(20));
 
-        node.close();
+        assertThatThrownBy(node::close)
+                .isInstanceOf(NotHandedOverException.class)
+                .hasMessageContainingAll("orders", "closed meanwhile");
 
         assertThat(node.onDispose().toFuture()).isCompleted();
     }
@@ -268,5 +270,56 @@ class StopsTest {
         write(topic, 2);
 
         assertThatThrownBy(cluster.node("n1")::close).isInstanceOf(NotHandedOverException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaveThatIsCutShortByDisposeFailsIfItLosesWrites(boolean isOfTopic) {
+        CompletableFuture<Void> left =
+                leaveDuringAnOutage(cluster.topics(ORDERS).get(0), isOfTopic);
+        cluster.advance(ofSeconds(1));
+
+        cluster.node("n1").dispose();
+
+        timeOf(left);
+        assertThatThrownBy(left::join)
+                .cause()
+                .isInstanceOf(NotHandedOverException.class)
+                .hasMessageContainingAll("orders", "closed meanwhile");
+    }
+
+    @Test
+    void leaveThatIsCutShortByDisposeSucceedsIfOneMemberHasEverything() {
+        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
+        cluster.advance(ofSeconds(15));
+        cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
+        write(topic, 100);
+        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        cluster.advance(ofMillis(500));
+        assertThat(left).isNotDone();
+
+        cluster.node("n1").dispose();
+
+        timeOf(left);
+        assertThat(left).isCompleted();
+    }
+
+    @Test
+    void leaveFailsIfTheNodeIsDisposedBeforeItsHandoverBegins() {
+        Topic<String, String> topic = cluster.topics(ORDERS).get(0);
+        cluster.node("n1")
+                .singleton("endless")
+                .run(stop -> Mono.never())
+                .onErrorComplete()
+                .subscribe();
+        cluster.advance(ofSeconds(30));
+        cluster.cutSilently(List.of("n1"), List.of("n2", "n3"));
+        write(topic, 1);
+        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+
+        cluster.node("n1").dispose();
+
+        timeOf(left);
+        assertThatThrownBy(left::join).cause().hasMessageContaining("closed before it began");
     }
 }

@@ -69,9 +69,10 @@ public final class Waits {
         }
     }
 
-    /** Fails all calls, because the node is closed. */
+    /** Fails all calls, because the node is closed. Handovers first report what is lost by that. */
     public void close() {
         assert loop.isWithin();
+        core.unfinishedHandovers().forEach(this::onProgress);
         sinks.values()
                 .forEach(sink -> sink.error(new NodeClosedException(loop.id().toString())));
         sinks.clear();

@@ -132,13 +132,17 @@ final class Wait {
             wakeAt(lateMillis);
         }
         if (isLate || status.isOutcome() || goal.reportsEachChange()) {
-            Effect.Progress report = new Effect.Progress(
-                    call, status, isLate, machine.receipts(), machine.notes(status), machine.lastCopies(status));
+            Effect.Progress report = progress(status, isLate);
             if (isLate || !report.equals(lastReport)) {
                 context.add(report);
             }
             lastReport = report;
         }
+    }
+
+    Effect.Progress progress(WaitStatus status, boolean isLate) {
+        return new Effect.Progress(
+                call, status, isLate, machine.receipts(), machine.notes(status), machine.lastCopies(status));
     }
 
     void close() {
