@@ -7,11 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.core.JsonToken;
 
 /**
  * Carries the properties of a stored value that this version of the application does not know over to the result of an
@@ -19,6 +23,9 @@ import java.util.stream.IntStream;
  * reading the stored one, and the <i>updated</i> one.
  */
 final class UnknownProperties<T> {
+
+    private static final String ID = "id";
+    private static final Object NO_IDENTITY = Map.of();
 
     private final JsonFormat<T> format;
     private final JsonTree trees;
@@ -35,6 +42,9 @@ final class UnknownProperties<T> {
             owner.values().remove(name);
         }
     }
+
+    /** An element of an array in the stored document, and in the known one. */
+    private record Element(Object stored, Object known) {}
 
     private UnknownProperties(JsonFormat<T> format) {
         this.format = format;
@@ -97,12 +107,95 @@ final class UnknownProperties<T> {
         }
     }
 
+    /** Unchanged elements are found wherever they are. */
     private void findInElements(List<Object> stored, List<Object> known, List<Object> updated) {
-        if (stored.size() == known.size() && !stored.equals(known)) {
-            List<Object> originals = inOrderOf(known, stored);
-            successors(known, updated)
-                    .forEach((before, after) -> find(originals.get(before), known.get(before), updated.get(after)));
+        if (stored.size() != known.size() || stored.equals(known)) {
+            return;
         }
+        List<Object> originals = inOrderOf(known, stored);
+        Map<Object, Deque<Object>> unmatched = groupBy(updated, element -> element);
+        List<Element> changed = new ArrayList<>();
+        for (int index = 0; index < known.size(); index++) {
+            Element element = new Element(originals.get(index), known.get(index));
+            Deque<Object> equal = unmatched.get(element.known);
+            if (equal == null || equal.isEmpty()) {
+                changed.add(element);
+            } else {
+                find(element.stored, element.known, equal.remove());
+            }
+        }
+        findInChanged(
+                changed, unmatched.values().stream().flatMap(Deque::stream).toList());
+    }
+
+    /**
+     * An added element is an edit of a missing one if only these two have their {@link #identityOf identity}.
+     *
+     * @throws UnfitValueException if an element with unknown properties may have been either edited or replaced
+     */
+    private void findInChanged(List<Element> missing, List<Object> added) {
+        Map<Object, Deque<Element>> missingByIdentity = groupBy(missing, element -> identityOf(element.known));
+        Map<Object, Deque<Object>> addedByIdentity = groupBy(added, UnknownProperties::identityOf);
+        List<Element> undecided = new ArrayList<>();
+        missingByIdentity.forEach((identity, elements) -> {
+            Deque<Object> edits = addedByIdentity.getOrDefault(identity, new ArrayDeque<>());
+            Element first = elements.element();
+            boolean isRemoved = edits.isEmpty() && hasId(first.known);
+            if (!identity.equals(NO_IDENTITY) && elements.size() == 1 && edits.size() == 1) {
+                find(first.stored, first.known, edits.element());
+                addedByIdentity.remove(identity);
+            } else if (!isRemoved) {
+                undecided.addAll(elements);
+            }
+        });
+        if (!addedByIdentity.isEmpty() && undecided.stream().anyMatch(this::hasUnknownProperties)) {
+            throw new UnfitValueException(
+                    "an element of a list or set has properties that this version does not know, and it is unclear"
+                            + " whether the update edits or replaces that element. To replace it, remove it in one"
+                            + " update and add the new one in another. To edit it, use a version that knows the"
+                            + " properties, or put, which drops them",
+                    null);
+        }
+    }
+
+    /** A property that is null restricts nothing, so it does not count. */
+    private boolean hasUnknownProperties(Element element) {
+        UnknownProperties<T> within = new UnknownProperties<>(format);
+        within.find(element.stored, element.known, element.known);
+        return within.found.stream().anyMatch(property -> property.value != JsonToken.VALUE_NULL);
+    }
+
+    /**
+     * Returns what an edit leaves unchanged: the property {@code id}, or else all but the numbers and flags of an object
+     * that has a text. A number counts as a text if its name ends with "id", in any case.
+     */
+    private static Object identityOf(Object element) {
+        if (!(element instanceof Properties object)) {
+            return NO_IDENTITY;
+        }
+        if (hasId(object)) {
+            return Map.of(ID, Objects.requireNonNull(object.values().get(ID)));
+        }
+        Map<String, Object> identity = new HashMap<>(object.values());
+        identity.replaceAll((name, value) -> isQuantity(name, value) ? JsonToken.VALUE_NULL : value);
+        boolean isNamed =
+                identity.values().stream().anyMatch(value -> value instanceof String || value instanceof Number);
+        return isNamed ? identity : NO_IDENTITY;
+    }
+
+    private static boolean hasId(Object element) {
+        return element instanceof Properties object
+                && object.values().getOrDefault(ID, JsonToken.VALUE_NULL) != JsonToken.VALUE_NULL;
+    }
+
+    private static boolean isQuantity(String name, Object value) {
+        return value instanceof Boolean
+                || (value instanceof Number && !name.toLowerCase(Locale.ROOT).endsWith(ID));
+    }
+
+    private static <E> Map<Object, Deque<E>> groupBy(List<E> elements, Function<E, Object> key) {
+        return elements.stream()
+                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toCollection(ArrayDeque::new)));
     }
 
     /** Returns the stored elements in the order of the known ones, which differs if they were read into a set. */
@@ -130,41 +223,5 @@ final class UnknownProperties<T> {
                             property.getValue(), other.values().getOrDefault(property.getKey(), property.getValue())));
         }
         return stored instanceof Elements || stored.equals(known);
-    }
-
-    /**
-     * Returns the index of each known element after the update. Unchanged elements are found wherever they are. Changed
-     * ones keep their order if as many remain on both sides, and otherwise their index.
-     */
-    private static Map<Integer, Integer> successors(List<Object> known, List<Object> updated) {
-        Map<Object, Deque<Integer>> places = new HashMap<>();
-        Set<Integer> added = new TreeSet<>();
-        for (int index = 0; index < updated.size(); index++) {
-            places.computeIfAbsent(updated.get(index), element -> new ArrayDeque<>())
-                    .add(index);
-            added.add(index);
-        }
-        Map<Integer, Integer> successors = new HashMap<>();
-        List<Integer> removed = new ArrayList<>();
-        for (int index = 0; index < known.size(); index++) {
-            Integer place =
-                    places.getOrDefault(known.get(index), new ArrayDeque<>()).poll();
-            if (place == null) {
-                removed.add(index);
-            } else {
-                successors.put(index, place);
-                added.remove(place);
-            }
-        }
-        List<Integer> inOrder = List.copyOf(added);
-        for (int nth = 0; nth < removed.size(); nth++) {
-            int index = removed.get(nth);
-            if (removed.size() == inOrder.size()) {
-                successors.put(index, inOrder.get(nth));
-            } else if (added.contains(index)) {
-                successors.put(index, index);
-            }
-        }
-        return successors;
     }
 }

@@ -2,11 +2,13 @@ package io.fluxgossip.codec;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -107,6 +109,62 @@ class JsonUpdatesAndKeysTest {
         assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(null, updated, null, null)))
                 .contains(json("[{'sku':'c','count':1,'x':3},{'sku':'b','count':5,'x':2},{'sku':'a','count':1,'x':1},"
                         + "{'sku':'d','count':1}]"));
+    }
+
+    /** Is identified by its id. */
+    record Login(String id, String role) {}
+
+    /** Is identified by a number with another name. */
+    record Grant(String role, int userId) {}
+
+    /** Has a list of each kind. */
+    record Account(@Nullable List<Login> logins, @Nullable List<Grant> grants) {}
+
+    @Test
+    void elementWithAnIdKeepsItsPropertiesAndOneWithANewIdGetsNone() {
+        String stored = "{'logins':[{'id':'boss','role':'a','admin':true},{'id':'ann','role':'b','path':'/a'}]}";
+        List<Login> updated = List.of(new Login("guest", "a"), new Login("ann", "c"));
+
+        assertThat(afterUpdate(stored, Account.class, account -> new Account(updated, null)))
+                .contains(json("[{'id':'guest','role':'a'},{'id':'ann','role':'c','path':'/a'}]"));
+    }
+
+    @Test
+    void updateThatMayEditOrReplaceAnElementWithUnknownPropertiesFails() {
+        String stored = "{'grants':[{'role':'a','userId':1,'admin':true}]}";
+        Account replaced = new Account(null, List.of(new Grant("a", 2)));
+
+        assertThatThrownBy(() -> afterUpdate(stored, Account.class, account -> replaced))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContainingAll("nothing was written", "edits or replaces");
+        cluster.advance(ofSeconds(2));
+        assertThat(texts.get("k")).isEqualTo(json(stored));
+    }
+
+    @Test
+    void updateFailsIfAnElementMayBeAnEditOfEitherOfTwo() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'a','count':2,'x':2}]}";
+        Cart updated = new Cart(null, List.of(new Item("a", 3)), null, null);
+
+        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, cart -> updated))
+                .hasMessageContaining("edits or replaces");
+    }
+
+    @Test
+    void elementWhoseUnknownPropertyIsNullIsReplaced() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':null},{'sku':'b','count':1,'x':2}]}";
+        Cart replaced = new Cart(null, List.of(new Item("c", 1), new Item("b", 1)), null, null);
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> replaced))
+                .contains(json("[{'sku':'c','count':1},{'sku':'b','count':1,'x':2}]"));
+    }
+
+    @Test
+    void elementWithUnknownPropertiesIsRemovedWhileAnotherIsEdited() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}";
+        Cart shortened = new Cart(null, List.of(new Item("b", 2)), null, null);
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> shortened)).contains(json("[{'sku':'b','count':2,'x':2}]"));
     }
 
     @Test

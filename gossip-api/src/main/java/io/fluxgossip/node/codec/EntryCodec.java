@@ -190,9 +190,14 @@ public final class EntryCodec<K, V> {
     /** Encodes the result of an update. JSON keeps the stored properties that this version does not know. */
     public Bytes encodeUpdate(Entry stored, V value) {
         Bytes updated = encodeValue(stored.key(), value);
-        return parts.values() instanceof Codecs.Json<V> codec
-                ? codec.json().keepUnknown(bytesOf(stored), updated)
-                : updated;
+        if (!(parts.values() instanceof Codecs.Json<V> codec)) {
+            return updated;
+        }
+        try {
+            return codec.json().keepUnknown(bytesOf(stored), updated);
+        } catch (RuntimeException fault) {
+            throw notEncoded("value", codec, stored.key(), fault);
+        }
     }
 
     /** Encodes an object with any codec; {@code role} names it in an error, such as "value" or "element". */
@@ -210,12 +215,16 @@ public final class EntryCodec<K, V> {
                     ? json.json().encodeValue(object)
                     : Objects.requireNonNull(codec.encode(object), "the codec returned null");
         } catch (Throwable fault) {
-            LOG.debug("a {} of topic '{}' cannot be encoded for the key '{}'", role, topic, String.valueOf(key), fault);
-            throw new CodecException(
-                    "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec + "; nothing was written: "
-                            + Codecs.describe(codec, fault),
-                    fault);
+            throw notEncoded(role, codec, key, fault);
         }
+    }
+
+    private CodecException notEncoded(String role, Codec<?> codec, @Nullable Bytes key, Throwable fault) {
+        LOG.debug("a {} of topic '{}' cannot be encoded for the key '{}'", role, topic, String.valueOf(key), fault);
+        return new CodecException(
+                "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec + "; nothing was written: "
+                        + Codecs.describe(codec, fault),
+                fault);
     }
 
     /** Encodes the argument of a lookup, which may be of any type; returns null if the codec refuses it. */
