@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
 /**
@@ -109,7 +110,9 @@ final class UnknownProperties<T> {
 
     /** Unchanged elements are found wherever they are. */
     private void findInElements(List<Object> stored, List<Object> known, List<Object> updated) {
-        if (stored.size() != known.size() || stored.equals(known)) {
+        if (stored.size() != known.size()
+                || stored.equals(known)
+                || stored.stream().allMatch(UnknownProperties::isPlain)) {
             return;
         }
         List<Object> originals = inOrderOf(known, stored);
@@ -198,30 +201,68 @@ final class UnknownProperties<T> {
                 .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toCollection(ArrayDeque::new)));
     }
 
-    /** Returns the stored elements in the order of the known ones, which differs if they were read into a set. */
+    /**
+     * Returns the stored elements in the order of the known ones, which differs if they were read into a set. Only
+     * elements that are equal in the leaves that all of them have are compared further.
+     */
     private static List<Object> inOrderOf(List<Object> known, List<Object> stored) {
-        List<Object> remaining = new ArrayList<>(stored);
+        List<Leaves> wanted = known.stream().map(Leaves::of).toList();
+        List<Leaves> offered = stored.stream().map(Leaves::of).toList();
+        List<String> common = wanted.get(0).byPath.keySet().stream()
+                .filter(path -> Stream.concat(wanted.stream(), offered.stream())
+                        .allMatch(leaves -> leaves.byPath.containsKey(path)))
+                .toList();
+        Map<Object, Deque<Leaves>> remaining = groupBy(offered, leaves -> leaves.at(common));
         List<Object> ordered = new ArrayList<>();
-        for (Object element : known) {
-            int index = IntStream.range(0, remaining.size())
-                    .filter(each -> agree(remaining.get(each), element))
-                    .findFirst()
-                    .orElse(-1);
-            if (index < 0) {
+        for (Leaves element : wanted) {
+            Deque<Leaves> candidates = remaining.getOrDefault(element.at(common), new ArrayDeque<>());
+            Optional<Leaves> original =
+                    candidates.stream().filter(element::agreesWith).findFirst();
+            if (original.isEmpty()) {
                 return stored;
             }
-            ordered.add(remaining.remove(index));
+            candidates.remove(original.get());
+            ordered.add(original.get().element);
         }
         return ordered;
     }
 
-    /** Returns whether two values are equal in the properties that both have. Arrays within them are not compared. */
-    private static boolean agree(Object stored, Object known) {
-        if (stored instanceof Properties one && known instanceof Properties other) {
-            return one.values().entrySet().stream()
-                    .allMatch(property -> agree(
-                            property.getValue(), other.values().getOrDefault(property.getKey(), property.getValue())));
+    /** The plain values within an element. Those of an array count as one set, without the objects among them. */
+    private record Leaves(Object element, Map<String, Object> byPath) {
+
+        static Leaves of(Object element) {
+            Leaves leaves = new Leaves(element, new HashMap<>());
+            leaves.add("", element);
+            return leaves;
         }
-        return stored instanceof Elements || stored.equals(known);
+
+        private void add(String path, Object value) {
+            if (value instanceof Properties object) {
+                object.values().forEach((name, property) -> add(path + "/" + name, property));
+            } else if (value instanceof Elements array) {
+                byPath.put(
+                        path,
+                        array.values().stream()
+                                .filter(UnknownProperties::isPlain)
+                                .collect(Collectors.toSet()));
+            } else {
+                byPath.put(path, value);
+            }
+        }
+
+        List<Object> at(List<String> paths) {
+            return paths.stream().map(byPath::get).toList();
+        }
+
+        /** Returns whether two elements are equal in the leaves that both have. */
+        boolean agreesWith(Leaves other) {
+            return byPath.entrySet().stream()
+                    .allMatch(
+                            leaf -> leaf.getValue().equals(other.byPath.getOrDefault(leaf.getKey(), leaf.getValue())));
+        }
+    }
+
+    private static boolean isPlain(Object value) {
+        return !(value instanceof Properties || value instanceof Elements);
     }
 }

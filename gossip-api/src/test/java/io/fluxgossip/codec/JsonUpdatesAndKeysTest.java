@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -173,6 +174,25 @@ class JsonUpdatesAndKeysTest {
 
         assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(new Item("z", 1), null, cart.set(), null)))
                 .contains(json("'a','count':1,'x':1"), json("'b','count':1,'x':2"), json("'c','count':1,'x':3"));
+    }
+
+    /** Differs from others only within a list. */
+    record Rule(List<String> users) {}
+
+    /** Has a set of them. */
+    record Policy(Set<Rule> rules, int revision) {}
+
+    @Test
+    void elementsOfALargeSetThatDifferOnlyInAListKeepTheirOwnProperties() {
+        List<String> rules = IntStream.range(0, 2_000)
+                .mapToObj(i -> "{'users':['u" + i + "'],'x':" + i + "}")
+                .toList();
+
+        String updated = afterUpdate(
+                "{'rules':" + rules + ",'revision':1}", Policy.class, policy -> new Policy(policy.rules(), 2));
+
+        assertThat(updated)
+                .contains(rules.stream().map(JsonUpdatesAndKeysTest::json).toList());
     }
 
     @Test
