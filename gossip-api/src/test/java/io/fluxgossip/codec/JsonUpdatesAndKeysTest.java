@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -236,5 +237,31 @@ class JsonUpdatesAndKeysTest {
         assertThat(texts.snapshot()).isEqualTo(Map.of(stored, "short"));
         menus.remove(audience("admin", "buyer")).block();
         assertThat(menus.size()).isZero();
+    }
+
+    /** A key that counts its instances. */
+    record Counted(Set<String> names) {
+        static final AtomicInteger CREATED = new AtomicInteger();
+
+        Counted {
+            CREATED.incrementAndGet();
+        }
+    }
+
+    @Test
+    void lookupOfAnAbsentKeyDoesNotDecodeKeysThatWereOnlyOverwritten() {
+        Topic<Counted, String> topic = cluster.node("n2").topic(TopicSpec.of("u", codec(Counted.class), Codec.utf8()));
+        Counted absent = new Counted(Set.of("x", "y"));
+        List<Counted> keys = IntStream.range(0, 5_000)
+                .mapToObj(i -> new Counted(Set.of("a" + i, "b")))
+                .toList();
+        keys.forEach(key -> topic.put(key, "first").block());
+        assertThat(topic.get(absent)).isNull();
+        keys.forEach(key -> topic.put(key, "second").block());
+        int before = Counted.CREATED.get();
+
+        assertThat(topic.get(absent)).isNull();
+
+        assertThat(Counted.CREATED).hasValue(before);
     }
 }

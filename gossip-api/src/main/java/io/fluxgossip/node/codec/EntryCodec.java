@@ -169,12 +169,17 @@ public final class EntryCodec<K, V> {
     public void onChanges(List<? extends KeyChange<Bytes, Entry>> changes) {
         SortedKeys<K> keys = sortedKeys.get();
         if (keys != null) {
-            changes.forEach(change -> keys.onChanged(change.key()));
+            changes.stream()
+                    .filter(change -> !isShown(change.previous()))
+                    .forEach(change -> keys.onAdded(change.key()));
         }
     }
 
     private boolean hasValue(Bytes key) {
-        Entry entry = store.get(key);
+        return isShown(store.get(key));
+    }
+
+    private static boolean isShown(@Nullable Entry entry) {
         return entry != null && entry.isShown();
     }
 

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * Encodes the JSON keys of a topic that have sets or maps. A new key has them sorted, so that equal keys have equal
  * bytes. A key that is stored in another order, as by a tool or in an older store file, keeps its bytes. Only a codec
  * can tell a set from a list, so the stored keys are decoded when a key is not found: all of them the first time, and
- * afterwards those that have changed. Safe for any thread.
+ * afterwards those that have been added. Safe for any thread.
  */
 final class SortedKeys<K> {
 
-    /** Number of changed keys that are remembered. Beyond it, the next lookup decodes all keys again. */
-    private static final int MAX_CHANGED = 4_096;
+    /** Number of keys that are remembered beyond those that the store holds. */
+    private static final int SPARE_KEYS = 4_096;
 
     private final Store store;
     private final JsonFormat<K> sorting;
-    private final Queue<Bytes> changed = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger changedCount = new AtomicInteger();
+    private final Queue<Bytes> added = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger addedCount = new AtomicInteger();
     private final Map<Bytes, Bytes> storedBySorted = new HashMap<>();
     private volatile boolean needsAllKeys = true;
 
@@ -41,13 +41,13 @@ final class SortedKeys<K> {
         return stored != null && isShown(stored) ? stored : sorted;
     }
 
-    /** Called within the loop. */
-    void onChanged(Bytes key) {
-        if (needsAllKeys || changedCount.get() >= MAX_CHANGED) {
+    /** Called within the loop. If more keys have been added than the store holds, decoding all of them costs less. */
+    void onAdded(Bytes key) {
+        if (needsAllKeys || addedCount.get() >= store.size() + SPARE_KEYS) {
             needsAllKeys = true;
         } else {
-            changedCount.incrementAndGet();
-            changed.add(key);
+            addedCount.incrementAndGet();
+            added.add(key);
         }
     }
 
@@ -60,11 +60,11 @@ final class SortedKeys<K> {
                 examine(keys.next());
             }
         }
-        for (Bytes key = changed.poll(); key != null; key = changed.poll()) {
-            changedCount.decrementAndGet();
+        for (Bytes key = added.poll(); key != null; key = added.poll()) {
+            addedCount.decrementAndGet();
             examine(key);
         }
-        if (storedBySorted.size() > 2 * (store.size() + store.tombstones()) + MAX_CHANGED) {
+        if (storedBySorted.size() > 2 * (store.size() + store.tombstones()) + SPARE_KEYS) {
             storedBySorted.values().removeIf(key -> store.get(key) == null);
         }
         return storedBySorted.get(sorted);
