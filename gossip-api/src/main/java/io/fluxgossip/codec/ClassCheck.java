@@ -21,25 +21,34 @@ final class ClassCheck {
 
     private final Set<Place> passed = ConcurrentHashMap.newKeySet();
 
+    /** The fields in which, at any depth, no class can occur that has not passed. They are not read any more. */
+    private final Set<FieldName> settled = ConcurrentHashMap.newKeySet();
+
+    private record FieldName(String owner, String name) {
+
+        static FieldName of(Field field) {
+            return new FieldName(field.getDeclaringClass().getName(), field.getName());
+        }
+    }
+
     /** A class in a field. It has only names, so that it keeps no class loader in memory. */
-    private record Place(String owner, String field, String type) {
+    private record Place(@Nullable FieldName field, String type) {
 
         static Place of(Part part) {
             Field field = part.field();
-            String type = part.value().getClass().getName();
-            return field == null
-                    ? new Place("", "", type)
-                    : new Place(field.getDeclaringClass().getName(), field.getName(), type);
+            return new Place(
+                    field == null ? null : FieldName.of(field),
+                    part.value().getClass().getName());
         }
 
         Place with(Class<?> other) {
-            return new Place(owner, field, other.getName());
+            return new Place(field, other.getName());
         }
     }
 
     /** @throws IllegalArgumentException with what to change in the classes */
     <T> void check(JsonFormat<T> format, T object, byte[] json) {
-        List<Part> parts = ObjectParts.of(object, json.length);
+        List<Part> parts = ObjectParts.of(object, json.length, this::isSettled);
         if (parts.stream().allMatch(part -> passed.contains(Place.of(part)))) {
             return;
         }
@@ -55,7 +64,23 @@ final class ClassCheck {
                 requireNoLoss(format, part, copies);
             }
         }
-        parts.forEach(part -> passed.add(Place.of(part)));
+        for (int innermost = parts.size() - 1; innermost >= 0; innermost--) {
+            recordPassed(parts.get(innermost));
+        }
+    }
+
+    private void recordPassed(Part part) {
+        passed.add(Place.of(part));
+        Field field = part.field();
+        if (field != null
+                && part.isOfOnlyPossibleClass()
+                && ObjectParts.fieldsOf(part.value().getClass()).stream().allMatch(this::isSettled)) {
+            settled.add(FieldName.of(field));
+        }
+    }
+
+    private boolean isSettled(Field field) {
+        return settled.contains(FieldName.of(field));
     }
 
     /** Returns null if the content is unreadable, which says nothing about the classes. */

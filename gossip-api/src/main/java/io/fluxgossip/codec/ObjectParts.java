@@ -4,6 +4,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,17 @@ final class ObjectParts {
                             || Stream.of(SortedSet.class, EnumSet.class, SortedMap.class, EnumMap.class)
                                     .noneMatch(ordered -> ordered.isAssignableFrom(field.getType())));
         }
+
+        /** Whether the declared type of the field allows no other class of the application than that of this object. */
+        boolean isOfOnlyPossibleClass() {
+            if (field == null) {
+                return false;
+            }
+            Type element = elementTypeOf(field.getGenericType());
+            return !mayHoldParts(element)
+                    || (element.equals(value.getClass())
+                            && Modifier.isFinal(value.getClass().getModifiers()));
+        }
     }
 
     private ObjectParts() {}
@@ -55,17 +69,29 @@ final class ObjectParts {
      *     in objects that have cycles, or refer to much that is not written
      */
     static List<Part> of(Object root, int maxParts) {
+        return of(root, maxParts, field -> false);
+    }
+
+    /** Works like {@link #of(Object, int)}, but leaves out some fields and all that they hold. */
+    static List<Part> of(Object root, int maxParts, Predicate<Field> isSkipped) {
         List<Part> parts = new ArrayList<>(List.of(new Part(null, root)));
         for (int next = 0; next < parts.size() && parts.size() <= maxParts; next++) {
             Part part = parts.get(next);
             for (Object element : elementsOf(part)) {
                 add(parts, part.field, element);
             }
-            for (Field field : FIELDS.get(part.value.getClass())) {
-                add(parts, field, SameContent.read(field, part.value));
+            for (Field field : fieldsOf(part.value.getClass())) {
+                if (!isSkipped.test(field)) {
+                    add(parts, field, SameContent.read(field, part.value));
+                }
             }
         }
         return parts;
+    }
+
+    /** Returns the fields of a class that may hold parts. */
+    static List<Field> fieldsOf(Class<?> type) {
+        return FIELDS.get(type);
     }
 
     private static void add(List<Part> parts, @Nullable Field field, @Nullable Object value) {
@@ -102,6 +128,19 @@ final class ObjectParts {
         return SameContent.isOfJdk(type) || Enum.class.isAssignableFrom(type);
     }
 
+    /** Returns the type within all containers of the JDK: that of their elements, or of the values of a map. */
+    private static Type elementTypeOf(Type declared) {
+        if (declared instanceof ParameterizedType generic
+                && generic.getRawType() instanceof Class<?> raw
+                && SameContent.isOfJdk(raw)
+                && Stream.of(Collection.class, Map.class, Optional.class)
+                        .anyMatch(type -> type.isAssignableFrom(raw))) {
+            Type[] arguments = generic.getActualTypeArguments();
+            return elementTypeOf(arguments[arguments.length - 1]);
+        }
+        return declared instanceof Class<?> type && type.isArray() ? elementTypeOf(type.getComponentType()) : declared;
+    }
+
     private static boolean mayHoldParts(Type declared) {
         if (declared instanceof ParameterizedType generic && generic.getRawType() instanceof Class<?> raw) {
             boolean isSetOrMap = Set.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw);
@@ -116,6 +155,8 @@ final class ObjectParts {
         if (type.isArray()) {
             return mayHoldParts(type.getComponentType());
         }
-        return !type.isEnum() && !(isPlain(type) && Modifier.isFinal(type.getModifiers()));
+        boolean isClosed =
+                Modifier.isFinal(type.getModifiers()) || type == BigDecimal.class || type == BigInteger.class;
+        return !type.isEnum() && !(isPlain(type) && isClosed);
     }
 }

@@ -1,10 +1,8 @@
 package io.fluxgossip.codec;
 
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +37,11 @@ final class PerClass<V> {
 
     /** Whether a loader is that of this library, or one of its parents. */
     private static boolean isKeptByThisLibrary(@Nullable ClassLoader loader) {
-        return loader == null
-                || Stream.iterate(PerClass.class.getClassLoader(), Objects::nonNull, ClassLoader::getParent)
-                        .anyMatch(loader::equals);
+        for (ClassLoader own = PerClass.class.getClassLoader(); own != null; own = own.getParent()) {
+            if (own.equals(loader)) {
+                return true;
+            }
+        }
+        return loader == null;
     }
 }

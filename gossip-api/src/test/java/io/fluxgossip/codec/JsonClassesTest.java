@@ -1,11 +1,13 @@
 package io.fluxgossip.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +67,12 @@ class JsonClassesTest {
     /** Has a field for each class. */
     record Shelf(Discount special, List<Offer> offers) {}
 
+    private <T> JsonFormat<T> format(Class<T> type) {
+        return jackson == 2 ? Jackson2Format.standard(type) : Jackson3Format.standard(type);
+    }
+
     private <T> Codec<T> codec(Class<T> type) {
-        JsonFormat<T> format = jackson == 2 ? Jackson2Format.standard(type) : Jackson3Format.standard(type);
-        return new Codecs.Json<>(new CheckedJson<>(format, false));
+        return new Codecs.Json<>(new CheckedJson<>(format(type), false));
     }
 
     @Test
@@ -115,5 +120,36 @@ class JsonClassesTest {
 
         assertThat(deliveries.decode(deliveries.encode(new Parcel(5)))).isEqualTo(new Parcel(5));
         assertThat(codec(Offer.class).encode(new Labelled())).isEqualTo(Bytes.utf8("{\"name\":\"tea\"}"));
+    }
+
+    /** Has only final classes. */
+    record Shipment(List<Parcel> parcels) {}
+
+    /** Has a final class that holds an interface. */
+    record History(List<Order> orders) {}
+
+    @Test
+    void fieldWithOnlyFinalClassesIsNotSearchedOnceTheyHavePassed() {
+        JsonFormat<Shipment> format = format(Shipment.class);
+        ClassCheck check = new ClassCheck();
+        Shipment first = new Shipment(List.of(new Parcel(1)));
+        check.check(format, first, format.write(first));
+        List<Parcel> parcels = new ArrayList<>(List.of(new Parcel(1), new Parcel(2)));
+        Shipment next = new Shipment(parcels.subList(0, 2));
+        byte[] json = format.write(next);
+
+        // From here on, each access to the sublist throws.
+        parcels.add(new Parcel(3));
+
+        assertThatCode(() -> check.check(format, next, json)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void interfaceWithinAFinalClassThatHasPassedIsStillRefused() {
+        Codec<History> codec = codec(History.class);
+        codec.encode(new History(List.of(new Order(null, Map.of()))));
+
+        assertThatThrownBy(() -> codec.encode(new History(List.of(new Order(new Card("1"), Map.of())))))
+                .hasMessageContaining("Annotate Payment");
     }
 }
