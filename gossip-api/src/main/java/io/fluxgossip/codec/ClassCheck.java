@@ -97,6 +97,9 @@ final class ClassCheck {
     }
 
     private static String remedyFor(Class<?> type) {
+        if (PropertyAliases.hasAnnotation(type, "com.fasterxml.jackson.annotation.JsonTypeInfo")) {
+            return "Annotate " + type.getSimpleName() + " with @JsonSubTypes that lists all its subtypes";
+        }
         if (type.isInterface() || Modifier.isAbstract(type.getModifiers())) {
             return annotate(type);
         }

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -251,6 +252,9 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
 
     @Override
     public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
+        if (failure.getCause() instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null) {
+            return Optional.ofNullable(unknown.getBaseType()).map(JavaType::getRawClass);
+        }
         return failure.getCause() instanceof InvalidDefinitionException invalid
                 ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)
                 : Optional.empty();

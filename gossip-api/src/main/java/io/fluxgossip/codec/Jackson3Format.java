@@ -18,6 +18,7 @@ import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidTypeIdException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
@@ -173,6 +174,9 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
 
     @Override
     public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
+        if (failure instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null) {
+            return Optional.ofNullable(unknown.getBaseType()).map(JavaType::getRawClass);
+        }
         return failure instanceof InvalidDefinitionException invalid
                 ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)
                 : Optional.empty();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectParts {
 
     private static final PerClass<List<Field>> FIELDS = new PerClass<>(type -> SameContent.storedFieldsOf(type).stream()
-            .filter(field -> mayHoldParts(field.getGenericType()))
+            .filter(field -> !isPlain(type) && mayHoldParts(field.getGenericType()))
             .toList());
 
     /**
@@ -95,7 +95,7 @@ final class ObjectParts {
     }
 
     private static void add(List<Part> parts, @Nullable Field field, @Nullable Object value) {
-        if (value != null && (isContainer(value) || !isPlain(value.getClass()))) {
+        if (value != null && (isContainer(value) || !SameContent.isOfJdk(value.getClass()))) {
             parts.add(new Part(field, value));
         }
     }

@@ -10,6 +10,7 @@ import io.fluxgossip.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -151,5 +152,39 @@ class JsonClassesTest {
 
         assertThatThrownBy(() -> codec.encode(new History(List.of(new Order(new Card("1"), Map.of())))))
                 .hasMessageContaining("Annotate Payment");
+    }
+
+    /** Writes the names of subtypes that it does not list. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    interface Voucher {}
+
+    /** Is listed nowhere. */
+    record Gift(int cents) implements Voucher {}
+
+    @Test
+    void interfaceThatNamesSubtypesWithoutListingThemIsRefused() {
+        assertThatThrownBy(() -> codec(Voucher.class).encode(new Gift(1)))
+                .hasMessageContaining("Annotate Voucher with @JsonSubTypes");
+    }
+
+    /** Has no annotation that names the subtype. */
+    sealed interface Status permits Stage {}
+
+    /** The only kind of status. */
+    enum Stage implements Status {
+        OPEN
+    }
+
+    /** Holds an enum by its interface, and by its own type. */
+    record Ticket(@Nullable Status status, Set<Stage> stages) {}
+
+    @Test
+    void enumInAFieldOfItsInterfaceIsRefusedAfterAnObjectWithoutIt() {
+        Codec<Ticket> codec = codec(Ticket.class);
+        Ticket readable = new Ticket(null, Set.of(Stage.OPEN));
+        assertThat(codec.decode(codec.encode(readable))).isEqualTo(readable);
+
+        assertThatThrownBy(() -> codec.encode(new Ticket(Stage.OPEN, Set.of(Stage.OPEN))))
+                .hasMessageContaining("Annotate Status with @JsonTypeInfo");
     }
 }
