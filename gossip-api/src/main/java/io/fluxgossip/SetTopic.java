@@ -8,8 +8,9 @@ import reactor.core.publisher.Mono;
  * A replicated map of sets, opened by {@link TopicSpec#set}. Elements are sent one by one, so the size of a set does
  * not matter. Returned sets are unmodifiable. A key whose set is empty has no value.
  *
- * <p>Elements are identified by their bytes. Once their class writes a further property, for a new field or a method
- * such as {@code isLocal()}, {@link #remove} and {@link #contains} miss the stored ones. Prefer ids as elements.
+ * <p>Elements are identified by their bytes, apart from the order of sets and maps within JSON. Once their class
+ * writes a further property, for a new field or a method such as {@code isLocal()}, {@link #remove} and {@link
+ * #contains} miss the stored ones. Prefer ids as elements.
  *
  * <p>Writes fail as those of a {@link Topic} do; nothing was written then.
  */
@@ -27,7 +28,7 @@ public interface SetTopic<K, E> extends ReadableTopic<K, Set<E>> {
      */
     Mono<Version> remove(K key, E element);
 
-    /** Whether the set currently contains the element on this node. The other elements are not decoded. */
+    /** Whether the set currently contains the element on this node. Unrelated elements are not decoded. */
     boolean contains(K key, E element);
 
     /** Returns the current elements on this node; empty if the key is unknown. */

@@ -31,6 +31,9 @@ public final class CheckedJson<T> {
     private final boolean isStrict;
     private final ClassCheck classes = new ClassCheck();
 
+    /** Null until it is needed. */
+    private volatile @Nullable JsonFormat<T> sortedFormat;
+
     /** @param isStrict whether objects are refused that are read back differently */
     public CheckedJson(JsonFormat<T> format, boolean isStrict) {
         this.format = format;
@@ -39,6 +42,16 @@ public final class CheckedJson<T> {
 
     public JsonFormat<T> format() {
         return format;
+    }
+
+    /** Returns the format that writes equal sets and maps alike. */
+    public JsonFormat<T> sortedFormat() {
+        JsonFormat<T> sorted = sortedFormat;
+        if (sorted == null) {
+            sorted = format.sorted();
+            sortedFormat = sorted;
+        }
+        return sorted;
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.fluxgossip.Codec;
+import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.CodecException;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -263,5 +265,37 @@ class JsonUpdatesAndKeysTest {
         assertThat(topic.get(absent)).isNull();
 
         assertThat(Counted.CREATED).hasValue(before);
+    }
+
+    @Test
+    void equalElementsOfASetTopicHaveEqualBytes() {
+        SetTopic<String, Audience> sets =
+                cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Audience.class)));
+        sets.add("k", audience("buyer", "admin")).block();
+
+        assertThat(sets.contains("k", audience("admin", "buyer"))).isTrue();
+        assertThat(sets.remove("k", audience("admin", "buyer")).block()).isNotNull();
+        assertThat(sets.elements("k")).isEmpty();
+        assertThat(sets.remove("k", audience("admin", "buyer")).block()).isNull();
+    }
+
+    @Test
+    void elementThatIsStoredInOtherOrdersIsFoundAndRemovedInAllOfThem() {
+        SetTopic<String, String> raw = cluster.node("n1").topic(TopicSpec.set("s", Codec.utf8(), Codec.utf8()));
+        SetTopic<String, Audience> sets =
+                cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Audience.class)));
+        String otherPath = json("{'roles':['buyer','admin'],'limits':{'admin':1,'buyer':1},'path':['a','z']}");
+        Stream.of(
+                        "{'roles':['buyer','admin'],'limits':{'admin':1,'buyer':1},'path':['z','a']}",
+                        "{'roles':['admin','buyer'],'limits':{'buyer':1,'admin':1},'path':['z','a']}",
+                        otherPath)
+                .forEach(element -> raw.add("k", json(element)).block());
+        cluster.advance(ofSeconds(2));
+
+        assertThat(sets.contains("k", audience("admin", "buyer"))).isTrue();
+        sets.remove("k", audience("admin", "buyer")).block();
+        cluster.advance(ofSeconds(2));
+
+        assertThat(raw.elements("k")).containsExactly(otherPath);
     }
 }

@@ -159,8 +159,7 @@ public final class EntryCodec<K, V> {
 
     private SortedKeys<K> sortedKeysOf(Codecs.Json<K> codec) {
         if (sortedKeys.get() == null) {
-            sortedKeys.compareAndSet(
-                    null, new SortedKeys<>(codec.json().format().sorted(), store));
+            sortedKeys.compareAndSet(null, new SortedKeys<>(codec.json().sortedFormat(), store));
         }
         return Objects.requireNonNull(sortedKeys.get());
     }
@@ -255,12 +254,19 @@ public final class EntryCodec<K, V> {
         if (!(store instanceof MergedStore merged && parts.values() instanceof MergedCodecs.Elements<?> sets)) {
             return List.of(tryDecode(entry.key(), valueDecoder, bytesOf(entry)));
         }
-        LargeSets.Elements large = merged.largeSets().find(bytesOf(entry));
-        List<Bytes> elements = large == null ? Unpacker.unpackList(bytesOf(entry)) : large.toList();
-        return elements.stream()
+        return elementsOf(merged, entry).stream()
                 .limit(maxElements)
                 .map(element -> tryDecode(entry.key(), sets.elements(), element))
                 .toList();
+    }
+
+    /** Returns the encoded elements of an entry in the store of a set topic; none if it is null or not shown. */
+    public static List<Bytes> elementsOf(MergedStore sets, @Nullable Entry entry) {
+        if (entry == null || !entry.isShown()) {
+            return List.of();
+        }
+        LargeSets.Elements large = sets.largeSets().find(bytesOf(entry));
+        return large == null ? Unpacker.unpackList(bytesOf(entry)) : large.toList();
     }
 
     private Optional<CodecException> tryDecode(Bytes key, Codec<?> values, Bytes value) {

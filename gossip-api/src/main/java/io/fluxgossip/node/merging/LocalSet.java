@@ -1,13 +1,17 @@
 package io.fluxgossip.node.merging;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.node.codec.EntryCodec;
+import io.fluxgossip.node.codec.SetElements;
 import io.fluxgossip.node.topic.CellTopic;
+import io.fluxgossip.protocol.merge.MergedStore;
 import io.fluxgossip.protocol.merge.MergedTopic;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -16,27 +20,38 @@ import reactor.core.publisher.Mono;
  * addition wins.
  *
  * @param topic the open topic that stores the cells
- * @param elements the codec of single elements
+ * @param elements finds the bytes of single elements
  */
-record LocalSet<K, E>(CellTopic<K, Set<E>> topic, Codec<E> elements) implements SetTopic<K, E>, MergedReads<K, Set<E>> {
+record LocalSet<K, E>(CellTopic<K, Set<E>> topic, SetElements<E> elements)
+        implements SetTopic<K, E>, MergedReads<K, Set<E>> {
 
     private Bytes encode(E element) {
-        return topic.codec().encode("element", elements, element);
+        return topic.codec().encode("element", elements.codec(), element);
+    }
+
+    private List<Bytes> formsOf(Bytes key, E element) {
+        MergedStore store = topic.cells().store();
+        return elements.formsOf(element, encode(element), () -> EntryCodec.elementsOf(store, store.get(key)));
     }
 
     @Override
     public Mono<Version> add(K key, E element) {
-        return topic.cells().write(key, () -> encode(element), MergedTopic::add);
+        return topic.cells().write(key, () -> elements.sorted(element, encode(element)), MergedTopic::add);
     }
 
     @Override
     public Mono<Version> remove(K key, E element) {
-        return topic.cells().write(key, () -> encode(element), MergedTopic::remove);
+        return Flux.defer(() -> Flux.fromIterable(formsOf(topic.codec().encodeKey(key), element)))
+                .flatMapSequential(form -> topic.cells().write(key, () -> form, MergedTopic::remove))
+                .takeLast(1)
+                .singleOrEmpty();
     }
 
     @Override
     public boolean contains(K key, E element) {
-        return topic.cells().store().contains(topic.codec().encodeKey(key), encode(element));
+        Bytes keyBytes = topic.codec().encodeKey(key);
+        return formsOf(keyBytes, element).stream()
+                .anyMatch(form -> topic.cells().store().contains(keyBytes, form));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fluxgossip.access.SpecParts;
 import io.fluxgossip.codec.MergedCodecs;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.node.codec.ForeignEntries;
+import io.fluxgossip.node.codec.SetElements;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.RefusalLog;
 import io.fluxgossip.node.loop.ThrottledLog;
@@ -81,7 +82,7 @@ public final class MergingTopicFactory {
     @SuppressWarnings({"unchecked", "rawtypes"}) // the codec determines the type of the values
     private static Object wrapperFor(Codec<?> values, CellTopic topic) {
         if (values instanceof MergedCodecs.Elements<?> set) {
-            return new LocalSet<>(topic, set.elements());
+            return new LocalSet<>(topic, new SetElements<>(set.elements()));
         }
         if (values instanceof MergedCodecs.Siblings<?> siblings) {
             return new LocalSiblings<>(topic, siblings.values());
