@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Finds signs that the members will not be able to read a value that a command writes. */
@@ -28,7 +29,7 @@ final class ValueWarnings {
      * @param previous null if the key has no value
      */
     static Optional<String> mismatchOf(@Nullable Bytes previous, Bytes value) {
-        if (previous != null && whyNotJson(previous).isEmpty()) {
+        if (previous != null && isStructuredOrQuoted(previous)) {
             return whyNotJson(value).map(cause -> "the previous value is JSON and the new one is not: " + cause);
         }
         return previous != null && isUtf8(previous) && !isUtf8(value)
@@ -52,6 +53,15 @@ final class ValueWarnings {
             warnings.add("the value ends with a line end, which is part of it; use printf instead of echo");
         }
         return warnings;
+    }
+
+    /** A bare number, {@code true} or {@code null} is valid JSON too, but may as well be text. */
+    private static boolean isStructuredOrQuoted(Bytes value) {
+        if (whyNotJson(value).isPresent()) {
+            return false;
+        }
+        JsonNode tree = JSON.readTree(value.toArray());
+        return tree.isContainer() || tree.isString();
     }
 
     private static boolean isUtf8(Bytes value) {

@@ -30,4 +30,18 @@ class ValueWarningsTest {
                 .asString()
                 .contains("save the file as UTF-8");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.5", "true", "null"})
+    void textThatHappensToBeJsonIsReplacedByOtherText(String previous) {
+        assertThat(ValueWarnings.mismatchOf(Bytes.utf8(previous), Bytes.utf8("1.5.1")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "[1]", "\"1.5\""})
+    void textInPlaceOfAnObjectArrayOrQuotedStringIsAMismatch(String previous) {
+        assertThat(ValueWarnings.mismatchOf(Bytes.utf8(previous), Bytes.utf8("1.5.1")))
+                .isPresent();
+    }
 }
