@@ -92,7 +92,7 @@ enum Kind {
                                                 : any.list(
                                                         () -> new TopicList.Failure(any.memberState(), any.number())))),
                         any.list(any::topic),
-                        TopicState.values()[any.index() % 3]));
+                        List.of(TopicState.values()).get(any.index() % 3)));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE -> new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag()));
             case ANNOUNCE ->
