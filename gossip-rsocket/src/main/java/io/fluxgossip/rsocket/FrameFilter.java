@@ -86,9 +86,6 @@ final class FrameFilter extends ChannelInboundHandlerAdapter {
         /** Closes the connection at once. */
         void close(String reason);
 
-        /** Records that the two nodes do not admit each other, and closes the connection before it is established. */
-        void refuse(String reason);
-
         /** Sends the reason to the peer, and then closes the connection. */
         void expel(String reason);
     }
@@ -249,9 +246,7 @@ final class FrameFilter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof FrameDecoder.TlsExpectedException) {
-            peer.refuse(String.valueOf(cause.getMessage()));
-        } else if (cause instanceof TooLongFrameException) {
+        if (cause instanceof TooLongFrameException) {
             peer.expel(String.valueOf(cause.getMessage()));
         } else {
             context.fireExceptionCaught(cause);

@@ -284,12 +284,6 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     }
 
     @Override
-    public void refuse(String reason) {
-        refusals.refuse(reason);
-        close(reason);
-    }
-
-    @Override
     public void expel(String reason) {
         refusals.expel(reason);
     }

@@ -75,11 +75,6 @@ public final class FrameFuzzer implements FrameFilter.Peer {
     }
 
     @Override
-    public void refuse(String reason) {
-        hasEnded = true;
-    }
-
-    @Override
     public void expel(String reason) {
         hasEnded = true;
     }
