@@ -89,6 +89,11 @@ final class Recovery {
         return openStore(file, READ_ONLY, RECOVERY_MODE);
     }
 
+    /** Opens the version that the header of a file leads to, for reading. The caller has to verify it. */
+    static MVStore openWithoutSearch(Path file) {
+        return openStore(file, READ_ONLY);
+    }
+
     static long headerVersion(MVStore store) {
         return DataUtils.readHexLong(store.getStoreHeader(), "version", 0);
     }
@@ -108,7 +113,7 @@ final class Recovery {
     /** Opens or creates the file. A failure is taken for damage only if it is repeated. */
     MVStore open() {
         try {
-            Verification.checkLength(path);
+            checkLength();
             return openVerified();
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             // MVStore asserts what it reads, and allocates whatever length it finds.
@@ -116,12 +121,28 @@ final class Recovery {
             CorruptionCheck.throwUnlessCorrupt(failure, path);
         }
         try {
-            Verification.checkLength(path);
+            checkLength();
             return openVerified();
         } catch (RuntimeException | AssertionError | OutOfMemoryError damaged) {
             CorruptionCheck.throwUnlessCorrupt(damaged, path);
             return setAside(damaged);
         }
+    }
+
+    private void checkLength() {
+        if (Files.isRegularFile(path) && path.toFile().length() == 0 && !isBeingCreated(path)) {
+            throw new IllegalStateException("it is empty");
+        }
+        Verification.checkLength(path);
+    }
+
+    /** Returns whether the first opening of a journal has not ended, so that it has never held a record. */
+    static boolean isBeingCreated(Path journal) {
+        return Files.exists(creationMarkOf(journal));
+    }
+
+    static Path creationMarkOf(Path journal) {
+        return StorePath.beside(journal, ".creating");
     }
 
     /** Opens the file after a failed write, which may have ended within a block. */
@@ -144,7 +165,10 @@ final class Recovery {
             MVStoreTool.compactCleanUp(path.toString()); // an interrupted compaction may have left only the copy
         }
         try {
-            PrivateFiles.createIfMissing(path);
+            if (!Files.exists(path)) {
+                PrivateFiles.createIfMissing(creationMarkOf(path));
+                PrivateFiles.createIfMissing(path);
+            }
         } catch (IOException uncreated) {
             throw new UncheckedIOException(uncreated);
         }
@@ -159,8 +183,8 @@ final class Recovery {
             owner.claim(store, path);
             Owner.map(store).remove(Verification.COPIED);
             store.sync();
-            if (version == 0) {
-                CompactCopy.forceDirectoryOf(path);
+            if (version == 0 || isBeingCreated(path)) {
+                finishCreation();
             }
             return store;
         } catch (Throwable failure) {
@@ -169,9 +193,18 @@ final class Recovery {
         }
     }
 
+    private void finishCreation() {
+        try {
+            Files.deleteIfExists(creationMarkOf(path));
+        } catch (IOException undeleted) {
+            throw new UncheckedIOException(undeleted);
+        }
+        CompactCopy.forceDirectoryOf(path);
+    }
+
     private boolean isFoundWithoutSearch(long version) {
         try {
-            return read(openStore(path, READ_ONLY), MVStore::getCurrentVersion) == version;
+            return read(openWithoutSearch(path), MVStore::getCurrentVersion) == version;
         } catch (RuntimeException | AssertionError | OutOfMemoryError misled) {
             CorruptionCheck.throwUnlessCorrupt(misled, path);
             return false;
@@ -183,7 +216,7 @@ final class Recovery {
      */
     private Map<String, Object> readHeader() {
         try {
-            return read(openStore(path, READ_ONLY), MVStore::getStoreHeader);
+            return read(openWithoutSearch(path), MVStore::getStoreHeader);
         } catch (RuntimeException | AssertionError | OutOfMemoryError failure) {
             CorruptionCheck.throwUnlessCorrupt(failure, path);
             return Map.of();
@@ -211,7 +244,7 @@ final class Recovery {
                         .subSet(named, false, named + MAX_UNFORCED_COMMITS, true)
                         .isEmpty();
         if (wasClosed) {
-            checkEnd(named, read(openStore(path, READ_ONLY), this::verify), /* wasClosed= */ true);
+            checkEnd(named, read(openWithoutSearch(path), this::verify), /* wasClosed= */ true);
             return named;
         }
         long written = Math.max(
@@ -289,7 +322,7 @@ final class Recovery {
         // A whole earlier version and the damaged newest one may each have records that the other lacks.
         copyIntactRecords(() -> openNewest(aside), store);
         showHiddenChunks(aside);
-        copyIntactRecords(() -> openStore(aside, READ_ONLY), store);
+        copyIntactRecords(() -> openWithoutSearch(aside), store);
         store.commit();
         store.sync();
         LOG.error(

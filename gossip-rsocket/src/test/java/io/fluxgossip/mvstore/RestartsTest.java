@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node finds in its directory after a change of its name, and after damage. */
 class RestartsTest {
@@ -98,6 +100,39 @@ class RestartsTest {
                     .hasMessageContaining("is in use");
             assertThat(successor.topic(FLAGS).snapshot()).isEqualTo(STORED);
         }
+    }
+
+    private void assertWaitsForARefill(String name) {
+        Path mark = Recovery.lossMarkOf(directory.resolve(name + ".mv"));
+        try (GossipNode node = node(name).startNow(LIMIT)) {
+            Topic<String, String> flags = node.topic(FLAGS);
+            Await.until(
+                    "the way out",
+                    () -> node.currentHealth().reasons().toString().contains("delete " + mark));
+            assertThat(flags.ready().toFuture()).isNotDone();
+            assertThat(node.currentHealth().state()).isNotEqualTo(Health.State.UP);
+        }
+    }
+
+    @Test
+    void fileThatWasCutToNothingIsDamaged() throws IOException {
+        store("a");
+        Files.write(directory.resolve("a.mv"), new byte[0]);
+
+        assertWaitsForARefill("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "new-host"})
+    void emptyFileOfAnInterruptedFirstStartIsNoDamage(String name) throws IOException {
+        Files.createFile(Recovery.creationMarkOf(directory.resolve("a.mv")));
+        Files.createFile(directory.resolve("a.mv"));
+
+        try (GossipNode node = node(name).startNow(LIMIT)) {
+            node.topic(FLAGS).ready().block(LIMIT);
+        }
+
+        assertThat(Recovery.creationMarkOf(directory.resolve(name + ".mv"))).doesNotExist();
     }
 
     @Test
