@@ -42,7 +42,7 @@ final class CompactCopy implements AutoCloseable {
         }
     }
 
-    private static Path pathOf(Path original) {
+    static Path pathOf(Path original) {
         return StorePath.beside(original, ENDING);
     }
 

@@ -19,7 +19,7 @@ record Generation(String topic, long number) {
     /** Returns the generations of a store, topic by topic, the oldest first. */
     static List<Generation> allOf(MVStore store) {
         return store.getMapNames().stream()
-                .filter(name -> name.startsWith(PREFIX))
+                .filter(Generation::isMapName)
                 .map(name -> name.substring(PREFIX.length()).split("/", 2))
                 .map(parts -> new Generation(parts[1], Long.parseLong(parts[0])))
                 .sorted(Comparator.comparing(Generation::topic).thenComparingLong(Generation::number))
@@ -30,6 +30,10 @@ record Generation(String topic, long number) {
         return allOf(store).stream()
                 .filter(generation -> generation.topic.equals(topic))
                 .toList();
+    }
+
+    static boolean isMapName(String name) {
+        return name.startsWith(PREFIX);
     }
 
     static long countRecords(MVStore store) {

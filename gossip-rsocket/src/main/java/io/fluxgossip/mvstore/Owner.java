@@ -2,7 +2,9 @@ package io.fluxgossip.mvstore;
 
 import io.fluxgossip.model.StorageException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
@@ -20,6 +22,7 @@ record Owner(int format, String cluster, String node) {
     /** A file that is larger has been used, if only for a moment. */
     private static final long NEW_BYTES = 3 * 4_096;
 
+    private static final String MAP = "owner";
     private static final String SUM = "sum";
 
     static Owner of(String cluster, String node) {
@@ -27,7 +30,18 @@ record Owner(int format, String cluster, String node) {
     }
 
     static MVMap<String, String> map(MVStore store) {
-        return store.openMap("owner");
+        return store.openMap(MAP);
+    }
+
+    /**
+     * Returns whether a store has maps, and no trace of a node. Damage may change or hide the names of single maps, so
+     * each one counts, and so does a lock file.
+     */
+    static boolean isOfOtherProgram(MVStore store, Path path) {
+        Set<String> maps = store.getMapNames();
+        return !maps.isEmpty()
+                && maps.stream().noneMatch(name -> name == null || name.equals(MAP) || Generation.isMapName(name))
+                && !Files.exists(FileClaim.lockFileOf(path));
     }
 
     /**

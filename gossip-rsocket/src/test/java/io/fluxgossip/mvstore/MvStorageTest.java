@@ -97,7 +97,7 @@ class MvStorageTest {
         assertThat(Files.size(file())).isLessThan(sizeBefore / 10);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("web-0.mv", "web-0.mv.lock");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("web-0.mv", "web-0.mv.lock", "opening.lock");
         Storage.Journal reopened = open();
         assertThat(read(reopened)).hasSize(10);
         reopened.close().block(LIMIT);

@@ -2,7 +2,6 @@ package io.fluxgossip.mvstore;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -11,23 +10,27 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
-import io.fluxgossip.model.StorageException;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.h2.mvstore.MVStore;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** What a node finds in its directory after a change of its name, and after damage. */
 class RestartsTest {
@@ -92,14 +95,116 @@ class RestartsTest {
     }
 
     @Test
-    void formerUserIsRefusedWhileItsStoreIsTakenOver() {
-        store("old-host");
-        try (GossipNode successor = node("new-host").startNow(LIMIT)) {
-            assertThatThrownBy(() -> node("old-host").startNow(LIMIT))
-                    .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("is in use");
-            assertThat(successor.topic(FLAGS).snapshot()).isEqualTo(STORED);
+    void formerUserAndItsSuccessorRunTogetherInEitherOrder() {
+        store("a");
+        try (GossipNode successor = node("b").startNow(LIMIT)) {
+            assertThat(storedBy(node("a"))).isEqualTo(STORED);
+            successor.topic(FLAGS).put("of b", "on").block(LIMIT);
         }
+
+        try (GossipNode former = node("a").startNow(LIMIT)) {
+            assertThat(former.topic(FLAGS).snapshot()).isEqualTo(STORED);
+            assertThat(storedBy(node("b"))).containsAllEntriesOf(STORED).containsKey("of b");
+        }
+    }
+
+    @Test
+    void changingNamesKeepAllWritesInTwoFiles() throws IOException {
+        for (int run = 0; run < 5; run++) {
+            try (GossipNode node = node("host-" + run).startNow(LIMIT)) {
+                assertThat(node.topic(FLAGS).size()).isEqualTo(run);
+                node.topic(FLAGS).put("run-" + run, "on").block(LIMIT);
+            }
+        }
+
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files.map(file -> String.valueOf(file.getFileName())))
+                    .allMatch(name -> name.matches("host-[34].*|opening.lock"));
+        }
+    }
+
+    @Test
+    void storeOfAFormerUserThatHasReturnedIsNotDeleted() {
+        store("a");
+        storedBy(node("b"));
+        storedBy(node("a"));
+        storedBy(node("b"));
+
+        storedBy(node("c"));
+
+        assertThat(directory.resolve("a.mv")).exists();
+    }
+
+    @Test
+    void originalIsNotDeletedWhileItsCopyIsDamaged() throws IOException {
+        store("a");
+        storedBy(node("b"));
+        damage("b");
+
+        assertWaitsForARefill("c");
+        assertWaitsForARefill("d");
+
+        assertThat(storedBy(node("a"))).isEqualTo(STORED);
+    }
+
+    @RepeatedTest(10)
+    void oneOfTwoNewNamesThatStartTogetherTakesOver() {
+        store("a");
+        store("b");
+
+        List<GossipNode> nodes = Flux.just("c", "d")
+                .flatMap(name -> node(name).start())
+                .collectList()
+                .blockOptional(LIMIT)
+                .orElseThrow();
+
+        try {
+            assertThat(nodes.stream().map(node -> node.topic(FLAGS).size()))
+                    .containsExactlyInAnyOrder(STORED.size(), 0);
+        } finally {
+            nodes.forEach(GossipNode::close);
+        }
+    }
+
+    @Test
+    void storeOfAnotherProgramIsLeftAlone() throws IOException {
+        Path cache = directory.resolve("cache.mv");
+        try (MVStore store = MVStore.open(cache.toString())) {
+            store.openMap("prices").put("tea", "3");
+        }
+        byte[] content = Files.readAllBytes(cache);
+
+        try (GossipNode node = node("a").startNow(LIMIT)) {
+            node.topic(FLAGS).ready().block(LIMIT);
+        }
+
+        assertThat(cache).hasBinaryContent(content);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_000, 8_192})
+    void fileWhoseOwnerIsUnreadableIsLeftAloneAndKeepsANewNameUnready(int length) throws IOException {
+        store("old-host");
+        Path file = directory.resolve("old-host.mv");
+        byte[] cut = Arrays.copyOf(Files.readAllBytes(file), length);
+        Files.write(file, cut);
+
+        assertWaitsForARefill("new-host");
+        assertWaitsForARefill("newer-host");
+
+        assertThat(file).hasBinaryContent(cut);
+    }
+
+    @Test
+    void journalWhoseMapOfTheOwnerHasADamagedNameIsNotTakenForAForeignStore() throws IOException {
+        store("old-host");
+        Path file = directory.resolve("old-host.mv");
+        Files.delete(FileClaim.lockFileOf(file));
+        try (MVStore store = MVStore.open(file.toString())) {
+            store.renameMap(Owner.map(store), "ownes");
+        }
+
+        assertWaitsForARefill("new-host");
     }
 
     private void assertWaitsForARefill(String name) {
@@ -186,6 +291,7 @@ class RestartsTest {
         store("shop-0");
         Files.setPosixFilePermissions(directory.resolve("shop-0.mv"), PosixFilePermissions.fromString("rw-r--r--"));
         damage("shop-0");
+        storedBy(node("shop-0"));
         storedBy(node("new-host"));
 
         try (Stream<Path> files = Files.list(directory)) {
