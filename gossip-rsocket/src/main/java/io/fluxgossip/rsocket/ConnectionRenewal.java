@@ -37,8 +37,8 @@ final class ConnectionRenewal {
         return Mono.when(
                 Flux.range(1, PASSES).concatMap(pass -> runPass(isOutdated, within.dividedBy(1L << pass))),
                 Mono.delay(within)
-                        .doOnNext(deadline -> outdatedLinks(isOutdated)
-                                .forEach(link -> link.finish("its credentials are outdated"))));
+                        .doOnNext(deadline ->
+                                outdatedLinks(isOutdated).forEach(link -> link.abort("its credentials are outdated"))));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.fluxgossip.transport.internal.TokenBucket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.rsocket.DuplexConnection;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -371,6 +372,15 @@ final class SocketLink implements Transport.Connection, FrameFilter.Peer, Memory
     public void close(String reason) {
         LOG.debug("closing {}: {}", this, reason);
         socket.dispose();
+    }
+
+    /** Closes the socket without the closing message of TLS, which a peer could delay by not reading. */
+    void abort(String reason) {
+        LOG.debug("aborting {}: {}", this, reason);
+        ChannelHandlerContext first = socket.channel().pipeline().firstContext();
+        if (first != null) {
+            first.close().addListener(closed -> socket.dispose());
+        }
     }
 
     /** Closes the connection when its frames are written, or after five seconds if the peer does not read them. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.Health;
+import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -13,6 +14,9 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.rsocket.bounds.Bound;
 import io.fluxgossip.rsocket.secret.Keyring;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** A node is open to strangers only if it was told so, and a running cluster can be closed without a loss. */
 class ClosedByDefaultTest {
@@ -183,6 +188,34 @@ class ClosedByDefaultTest {
         Await.until("the end of the connection", () -> member.currentMembers().isEmpty());
         member.topic(FLAGS).put("search", "on").block(LIMIT);
         assertThat(copy.size()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void outdatedConnectionIsClosedAtTheDeadlineAlthoughItsPeerDoesNotRead() {
+        InspectableTransport transport = new InspectableTransport(
+                RSocketSpec.DEFAULT.secret(Keyring.of(OLD)).bound(Bound.QUEUED_SIZE, 1_000));
+        GossipNode member =
+                NodeSpec.of("shop", "a").start(transport).blockOptional(LIMIT).orElseThrow();
+        nodes.add(member);
+        try (StallingProxy proxy = new StallingProxy(member.address())) {
+            start(keyed().name("b").seeds(Seeds.fixed(proxy.address())));
+            Await.until("the join", () -> !member.currentMembers().isEmpty());
+            SocketLink link = transport.links().iterator().next();
+            Channel channel = link.socket().channel();
+            proxy.stall();
+            ChannelFuture backlog = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[16 << 20]));
+
+            new ConnectionRenewal(List.of(link), address -> Mono.empty())
+                    .replace(outdated -> true, Duration.ofMillis(16))
+                    .block(LIMIT);
+
+            assertThat(Mono.fromCallable(channel::isOpen)
+                            .subscribeOn(link.eventLoop())
+                            .block(LIMIT))
+                    .isFalse();
+            assertThat(backlog.isSuccess()).isFalse();
+        }
     }
 
     @Test
