@@ -1,13 +1,16 @@
 package io.fluxgossip.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxgossip.Codec;
 import io.fluxgossip.model.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -65,9 +68,12 @@ class JsonClassesTest {
     /** Has a field for each class. */
     record Shelf(Discount special, List<Offer> offers) {}
 
+    private <T> JsonFormat<T> format(Class<T> type) {
+        return jackson == 2 ? Jackson2Format.standard(type) : Jackson3Format.standard(type);
+    }
+
     private <T> Codec<T> codec(Class<T> type) {
-        JsonFormat<T> format = jackson == 2 ? Jackson2Format.standard(type) : Jackson3Format.standard(type);
-        return new Codecs.Json<>(new CheckedJson<>(format, false));
+        return new Codecs.Json<>(new CheckedJson<>(format(type), false));
     }
 
     @Test
@@ -115,5 +121,70 @@ class JsonClassesTest {
 
         assertThat(deliveries.decode(deliveries.encode(new Parcel(5)))).isEqualTo(new Parcel(5));
         assertThat(codec(Offer.class).encode(new Labelled())).isEqualTo(Bytes.utf8("{\"name\":\"tea\"}"));
+    }
+
+    /** Has only final classes. */
+    record Shipment(List<Parcel> parcels) {}
+
+    /** Has a final class that holds an interface. */
+    record History(List<Order> orders) {}
+
+    @Test
+    void fieldWithOnlyFinalClassesIsNotSearchedOnceTheyHavePassed() {
+        JsonFormat<Shipment> format = format(Shipment.class);
+        ClassCheck check = new ClassCheck();
+        Shipment first = new Shipment(List.of(new Parcel(1)));
+        check.check(format, first, format.write(first));
+        List<Parcel> parcels = new ArrayList<>(List.of(new Parcel(1), new Parcel(2)));
+        Shipment next = new Shipment(parcels.subList(0, 2));
+        byte[] json = format.write(next);
+
+        // From here on, each access to the sublist throws.
+        parcels.add(new Parcel(3));
+
+        assertThatCode(() -> check.check(format, next, json)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void interfaceWithinAFinalClassThatHasPassedIsStillRefused() {
+        Codec<History> codec = codec(History.class);
+        codec.encode(new History(List.of(new Order(null, Map.of()))));
+
+        assertThatThrownBy(() -> codec.encode(new History(List.of(new Order(new Card("1"), Map.of())))))
+                .hasMessageContaining("Annotate Payment");
+    }
+
+    /** Writes the names of subtypes that it does not list. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    interface Voucher {}
+
+    /** Is listed nowhere. */
+    record Gift(int cents) implements Voucher {}
+
+    @Test
+    void interfaceThatNamesSubtypesWithoutListingThemIsRefused() {
+        assertThatThrownBy(() -> codec(Voucher.class).encode(new Gift(1)))
+                .hasMessageContaining("Annotate Voucher with @JsonSubTypes");
+    }
+
+    /** Has no annotation that names the subtype. */
+    sealed interface Status permits Stage {}
+
+    /** The only kind of status. */
+    enum Stage implements Status {
+        OPEN
+    }
+
+    /** Holds an enum by its interface, and by its own type. */
+    record Ticket(@Nullable Status status, Set<Stage> stages) {}
+
+    @Test
+    void enumInAFieldOfItsInterfaceIsRefusedAfterAnObjectWithoutIt() {
+        Codec<Ticket> codec = codec(Ticket.class);
+        Ticket readable = new Ticket(null, Set.of(Stage.OPEN));
+        assertThat(codec.decode(codec.encode(readable))).isEqualTo(readable);
+
+        assertThatThrownBy(() -> codec.encode(new Ticket(Stage.OPEN, Set.of(Stage.OPEN))))
+                .hasMessageContaining("Annotate Status with @JsonTypeInfo");
     }
 }

@@ -2,11 +2,14 @@ package io.fluxgossip.codec;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.fluxgossip.Codec;
+import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -109,12 +115,87 @@ class JsonUpdatesAndKeysTest {
                         + "{'sku':'d','count':1}]"));
     }
 
+    /** Is identified by its id. */
+    record Login(String id, String role) {}
+
+    /** Is identified by a number with another name. */
+    record Grant(String role, int userId) {}
+
+    /** Has a list of each kind. */
+    record Account(@Nullable List<Login> logins, @Nullable List<Grant> grants) {}
+
+    @Test
+    void elementWithAnIdKeepsItsPropertiesAndOneWithANewIdGetsNone() {
+        String stored = "{'logins':[{'id':'boss','role':'a','admin':true},{'id':'ann','role':'b','path':'/a'}]}";
+        List<Login> updated = List.of(new Login("guest", "a"), new Login("ann", "c"));
+
+        assertThat(afterUpdate(stored, Account.class, account -> new Account(updated, null)))
+                .contains(json("[{'id':'guest','role':'a'},{'id':'ann','role':'c','path':'/a'}]"));
+    }
+
+    @Test
+    void updateThatMayEditOrReplaceAnElementWithUnknownPropertiesFails() {
+        String stored = "{'grants':[{'role':'a','userId':1,'admin':true}]}";
+        Account replaced = new Account(null, List.of(new Grant("a", 2)));
+
+        assertThatThrownBy(() -> afterUpdate(stored, Account.class, account -> replaced))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContainingAll("nothing was written", "edits or replaces");
+        cluster.advance(ofSeconds(2));
+        assertThat(texts.get("k")).isEqualTo(json(stored));
+    }
+
+    @Test
+    void updateFailsIfAnElementMayBeAnEditOfEitherOfTwo() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'a','count':2,'x':2}]}";
+        Cart updated = new Cart(null, List.of(new Item("a", 3)), null, null);
+
+        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, cart -> updated))
+                .hasMessageContaining("edits or replaces");
+    }
+
+    @Test
+    void elementWhoseUnknownPropertyIsNullIsReplaced() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':null},{'sku':'b','count':1,'x':2}]}";
+        Cart replaced = new Cart(null, List.of(new Item("c", 1), new Item("b", 1)), null, null);
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> replaced))
+                .contains(json("[{'sku':'c','count':1},{'sku':'b','count':1,'x':2}]"));
+    }
+
+    @Test
+    void elementWithUnknownPropertiesIsRemovedWhileAnotherIsEdited() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}";
+        Cart shortened = new Cart(null, List.of(new Item("b", 2)), null, null);
+
+        assertThat(afterUpdate(stored, Cart.class, cart -> shortened)).contains(json("[{'sku':'b','count':2,'x':2}]"));
+    }
+
     @Test
     void elementsOfASetKeepTheirOwnProperties() {
         String stored = "{'set':[{'sku':'c','count':1,'x':3},{'sku':'b','count':1,'x':2},{'sku':'a','count':1,'x':1}]}";
 
         assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(new Item("z", 1), null, cart.set(), null)))
                 .contains(json("'a','count':1,'x':1"), json("'b','count':1,'x':2"), json("'c','count':1,'x':3"));
+    }
+
+    /** Differs from others only within a list. */
+    record Rule(List<String> users) {}
+
+    /** Has a set of them. */
+    record Policy(Set<Rule> rules, int revision) {}
+
+    @Test
+    void elementsOfALargeSetThatDifferOnlyInAListKeepTheirOwnProperties() {
+        List<String> rules = IntStream.range(0, 2_000)
+                .mapToObj(i -> "{'users':['u" + i + "'],'x':" + i + "}")
+                .toList();
+
+        String updated = afterUpdate(
+                "{'rules':" + rules + ",'revision':1}", Policy.class, policy -> new Policy(policy.rules(), 2));
+
+        assertThat(updated)
+                .contains(rules.stream().map(JsonUpdatesAndKeysTest::json).toList());
     }
 
     @Test
@@ -158,5 +239,63 @@ class JsonUpdatesAndKeysTest {
         assertThat(texts.snapshot()).isEqualTo(Map.of(stored, "short"));
         menus.remove(audience("admin", "buyer")).block();
         assertThat(menus.size()).isZero();
+    }
+
+    /** A key that counts its instances. */
+    record Counted(Set<String> names) {
+        static final AtomicInteger CREATED = new AtomicInteger();
+
+        Counted {
+            CREATED.incrementAndGet();
+        }
+    }
+
+    @Test
+    void lookupOfAnAbsentKeyDoesNotDecodeKeysThatWereOnlyOverwritten() {
+        Topic<Counted, String> topic = cluster.node("n2").topic(TopicSpec.of("u", codec(Counted.class), Codec.utf8()));
+        Counted absent = new Counted(Set.of("x", "y"));
+        List<Counted> keys = IntStream.range(0, 5_000)
+                .mapToObj(i -> new Counted(Set.of("a" + i, "b")))
+                .toList();
+        keys.forEach(key -> topic.put(key, "first").block());
+        assertThat(topic.get(absent)).isNull();
+        keys.forEach(key -> topic.put(key, "second").block());
+        int before = Counted.CREATED.get();
+
+        assertThat(topic.get(absent)).isNull();
+
+        assertThat(Counted.CREATED).hasValue(before);
+    }
+
+    @Test
+    void equalElementsOfASetTopicHaveEqualBytes() {
+        SetTopic<String, Audience> sets =
+                cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Audience.class)));
+        sets.add("k", audience("buyer", "admin")).block();
+
+        assertThat(sets.contains("k", audience("admin", "buyer"))).isTrue();
+        assertThat(sets.remove("k", audience("admin", "buyer")).block()).isNotNull();
+        assertThat(sets.elements("k")).isEmpty();
+        assertThat(sets.remove("k", audience("admin", "buyer")).block()).isNull();
+    }
+
+    @Test
+    void elementThatIsStoredInOtherOrdersIsFoundAndRemovedInAllOfThem() {
+        SetTopic<String, String> raw = cluster.node("n1").topic(TopicSpec.set("s", Codec.utf8(), Codec.utf8()));
+        SetTopic<String, Audience> sets =
+                cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Audience.class)));
+        String otherPath = json("{'roles':['buyer','admin'],'limits':{'admin':1,'buyer':1},'path':['a','z']}");
+        Stream.of(
+                        "{'roles':['buyer','admin'],'limits':{'admin':1,'buyer':1},'path':['z','a']}",
+                        "{'roles':['admin','buyer'],'limits':{'buyer':1,'admin':1},'path':['z','a']}",
+                        otherPath)
+                .forEach(element -> raw.add("k", json(element)).block());
+        cluster.advance(ofSeconds(2));
+
+        assertThat(sets.contains("k", audience("admin", "buyer"))).isTrue();
+        sets.remove("k", audience("admin", "buyer")).block();
+        cluster.advance(ofSeconds(2));
+
+        assertThat(raw.elements("k")).containsExactly(otherPath);
     }
 }

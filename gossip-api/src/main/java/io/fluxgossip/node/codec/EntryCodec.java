@@ -160,8 +160,7 @@ public final class EntryCodec<K, V> {
 
     private SortedKeys<K> sortedKeysOf(Codecs.Json<K> codec) {
         if (sortedKeys.get() == null) {
-            sortedKeys.compareAndSet(
-                    null, new SortedKeys<>(codec.json().format().sorted(), store));
+            sortedKeys.compareAndSet(null, new SortedKeys<>(codec.json().sortedFormat(), store));
         }
         return Objects.requireNonNull(sortedKeys.get());
     }
@@ -170,12 +169,17 @@ public final class EntryCodec<K, V> {
     public void onChanges(List<? extends KeyChange<Bytes, Entry>> changes) {
         SortedKeys<K> keys = sortedKeys.get();
         if (keys != null) {
-            changes.forEach(change -> keys.onChanged(change.key()));
+            changes.stream()
+                    .filter(change -> !isShown(change.previous()))
+                    .forEach(change -> keys.onAdded(change.key()));
         }
     }
 
     private boolean hasValue(Bytes key) {
-        Entry entry = store.get(key);
+        return isShown(store.get(key));
+    }
+
+    private static boolean isShown(@Nullable Entry entry) {
         return entry != null && entry.isShown();
     }
 
@@ -194,8 +198,12 @@ public final class EntryCodec<K, V> {
     }
 
     /** Adds to an updated JSON value the stored properties that this version does not know. */
-    public static Bytes keepUnknown(Codec<?> codec, Bytes stored, Bytes updated) {
-        return codec instanceof Codecs.Json<?> json ? json.json().keepUnknown(stored, updated) : updated;
+    public Bytes keepUnknown(Codec<?> codec, Bytes stored, Bytes updated) {
+        try {
+            return codec instanceof Codecs.Json<?> json ? json.json().keepUnknown(stored, updated) : updated;
+        } catch (RuntimeException fault) {
+            throw notEncoded("value", codec, null, fault);
+        }
     }
 
     /**
@@ -226,12 +234,16 @@ public final class EntryCodec<K, V> {
                     ? json.json().encodeValue(object)
                     : Objects.requireNonNull(codec.encode(object), "the codec returned null");
         } catch (Throwable fault) {
-            LOG.debug("a {} of topic '{}' cannot be encoded for the key '{}'", role, topic, String.valueOf(key), fault);
-            throw new CodecException(
-                    "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec + "; nothing was written: "
-                            + Codecs.describe(codec, fault),
-                    fault);
+            throw notEncoded(role, codec, key, fault);
         }
+    }
+
+    private CodecException notEncoded(String role, Codec<?> codec, @Nullable Bytes key, Throwable fault) {
+        LOG.debug("a {} of topic '{}' cannot be encoded for the key '{}'", role, topic, String.valueOf(key), fault);
+        return new CodecException(
+                "a " + role + " of topic '" + topic + "' cannot be encoded by " + codec + "; nothing was written: "
+                        + Codecs.describe(codec, fault),
+                fault);
     }
 
     /** Encodes the argument of a lookup, which may be of any type; returns null if the codec refuses it. */
@@ -257,12 +269,19 @@ public final class EntryCodec<K, V> {
         if (!(store instanceof MergedStore merged && parts.values() instanceof MergedCodecs.Elements<?> sets)) {
             return List.of(tryDecode(entry.key(), valueDecoder, bytesOf(entry)));
         }
-        LargeSets.Elements large = merged.largeSets().find(bytesOf(entry));
-        List<Bytes> elements = large == null ? Unpacker.unpackList(bytesOf(entry)) : large.toList();
-        return elements.stream()
+        return elementsOf(merged, entry).stream()
                 .limit(maxElements)
                 .map(element -> tryDecode(entry.key(), sets.elements(), element))
                 .toList();
+    }
+
+    /** Returns the encoded elements of an entry in the store of a set topic; none if it is null or not shown. */
+    public static List<Bytes> elementsOf(MergedStore sets, @Nullable Entry entry) {
+        if (entry == null || !entry.isShown()) {
+            return List.of();
+        }
+        LargeSets.Elements large = sets.largeSets().find(bytesOf(entry));
+        return large == null ? Unpacker.unpackList(bytesOf(entry)) : large.toList();
     }
 
     private Optional<CodecException> tryDecode(Bytes key, Codec<?> values, Bytes value) {
