@@ -28,6 +28,11 @@ final class Wait {
         /** Takes all steps that are possible now. */
         WaitStatus advance();
 
+        /** Returns whether the machine of a goal of the whole node runs when this topic is closed. */
+        default boolean dependsOn(String topic) {
+            return true;
+        }
+
         default Map<NodeId, Receipt> receipts() {
             return Map.of();
         }
@@ -119,6 +124,12 @@ final class Wait {
             wakeAt(millis);
         }
         return millis <= now();
+    }
+
+    void onTopicClosed(String closed) {
+        if (machine.dependsOn(closed)) {
+            wake.run();
+        }
     }
 
     private void run() {
