@@ -66,7 +66,18 @@ record LargeSetCodec<E>(MergedCodecs.Elements<E> lists, LargeSets largeSets) imp
 
         @Override
         public int size() {
-            return decoded == null ? encoded.size() : decoded().size();
+            return decoded == null
+                    ? encoded.countDistinct(this::decodeIfAmbiguous)
+                    : decoded().size();
+        }
+
+        /** Returns null for plain text, and for an object whose copy has another hash code, such as an array. */
+        private @Nullable Object decodeIfAmbiguous(Bytes bytes) {
+            E element = codec.decode(bytes);
+            return Codecs.hasOneEncoding(codec, element)
+                            || element.hashCode() != codec.decode(bytes).hashCode()
+                    ? null
+                    : element;
         }
 
         /**

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeSets {
 
-    /** Sets with more elements than this get a token. */
-    static final int THRESHOLD = 256;
+    /** Sets with more elements than this get a token. Decoding a smaller one costs less than keeping track of it. */
+    static final int THRESHOLD = 16;
 
     /** A token begins like a list whose first item is longer than the token, so it is never a valid list. */
     private static final int MARKER = 0x7F;
@@ -33,14 +34,27 @@ public final class LargeSets {
         /** A similar set whose elements are known to be readable. */
         private volatile SetCells checked;
 
-        private Elements(Bytes token, SetCells cells, SetCells checked) {
+        /** The result of the last count of this set or a similar one. */
+        private volatile DistinctElements counted;
+
+        /** @param predecessor an earlier state of the set; null if there is none */
+        private Elements(Bytes token, SetCells cells, @Nullable Elements predecessor) {
             this.token = new WeakReference<>(token);
             this.cells = cells;
-            this.checked = checked;
+            this.checked = predecessor == null ? SetCells.EMPTY : predecessor.checked;
+            this.counted = predecessor == null ? DistinctElements.NONE : predecessor.counted;
         }
 
-        public int size() {
-            return cells.size();
+        /**
+         * Returns the number of elements that differ once they are decoded. Decodes those that have changed since the
+         * last count.
+         *
+         * @param decoder returns null for an element that cannot equal one with other bytes
+         */
+        public int countDistinct(Function<Bytes, @Nullable Object> decoder) {
+            DistinctElements updated = counted.updatedTo(cells, decoder);
+            counted = updated;
+            return updated.size();
         }
 
         public boolean contains(Bytes element) {
@@ -78,7 +92,7 @@ public final class LargeSets {
         }
         Elements predecessor = earlier == null ? null : find(earlier);
         byToken.remove(token);
-        byToken.put(token, new Elements(token, cells, predecessor == null ? SetCells.EMPTY : predecessor.checked));
+        byToken.put(token, new Elements(token, cells, predecessor));
         return token;
     }
 
