@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +120,7 @@ public final class ChangeStreams<K, V> {
     }
 
     public Flux<Change<K, V>> changes() {
-        return changesOf(allKeys, /* updatesOnly= */ false);
+        return changesOf(allKeys, key -> true, /* updatesOnly= */ false);
     }
 
     /** Emits the encoded keys whose visible entry changes after the subscription. */
@@ -134,10 +135,11 @@ public final class ChangeStreams<K, V> {
                         });
     }
 
-    private Flux<Change<K, V>> changesOf(ChangeLog<Bytes, Entry> log, boolean updatesOnly) {
+    private Flux<Change<K, V>> changesOf(
+            ChangeLog<Bytes, Entry> log, Predicate<? super K> isWanted, boolean updatesOnly) {
         return log.subscribers()
                 .flux(subscriber -> new ChangesSubscription<>(
-                        subscriber, log, store, codec, droppedVersions::contains, updatesOnly));
+                        subscriber, log, store, codec, droppedVersions::contains, isWanted, updatesOnly));
     }
 
     /** Emits the changes of the keys that a watch selects; see {@link Topic#changes(Watch)}. */
@@ -145,9 +147,8 @@ public final class ChangeStreams<K, V> {
         WatchParts<K> watch = WatchParts.of(selected);
 
         return Flux.defer(() -> partOf(watch)
-                        .map(part -> partialLogs.flux(part, log -> changesOf(log, watch.updatesOnly())))
-                        .orElseGet(() -> changesOf(allKeys, watch.updatesOnly())))
-                .filter(change -> isWanted(watch, change));
+                .map(part -> partialLogs.flux(part, log -> changesOf(log, watch.isWanted(), watch.updatesOnly())))
+                .orElseGet(() -> changesOf(allKeys, watch.isWanted(), watch.updatesOnly())));
     }
 
     /**
@@ -161,18 +162,6 @@ public final class ChangeStreams<K, V> {
         }
         boolean hasUtf8Keys = codec.parts().keys() == Codec.utf8();
         return hasUtf8Keys ? watch.prefix().map(Bytes::utf8).map(Part.Prefix::new) : Optional.empty();
-    }
-
-    /** Returns whether a watch selects the key of a change. The caught-up marker has no key, and always passes. */
-    private static <K> boolean isWanted(WatchParts<K> watch, Change<K, ?> change) {
-        if (change instanceof Change.Put<K, ?> put) {
-            return watch.isWanted().test(put.key());
-        }
-        if (change instanceof Change.Removed<K, ?> removed) {
-            return watch.isWanted().test(removed.key());
-        }
-        return !(change instanceof Change.Unreadable<K, ?> unreadable)
-                || watch.isWanted().test(unreadable.key());
     }
 
     public Flux<Optional<V>> value(K key) {

@@ -23,12 +23,14 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
     private final Store store;
     private final EntryCodec<K, V> codec;
     private final Predicate<Version> isDropped;
+    private final Predicate<? super K> isWanted;
 
     /**
      * Creates the subscription.
      *
      * @param isDropped tests whether the value with a version was removed because the other members had deleted it and
      *     purged the tombstone
+     * @param isWanted selects the keys, before any value is decoded
      * @param updatesOnly whether the subscriber skips the existing entries
      */
     ChangesSubscription(
@@ -37,14 +39,16 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             Store store,
             EntryCodec<K, V> codec,
             Predicate<Version> isDropped,
+            Predicate<? super K> isWanted,
             boolean updatesOnly) {
         super(subscriber, log, updatesOnly);
         this.isDropped = isDropped;
+        this.isWanted = isWanted;
         this.store = store;
         this.codec = codec;
     }
 
-    /** Returns null if the key cannot be decoded, or if only the lifetime of the value has changed. */
+    /** Returns null if the key cannot be decoded or is not wanted, or if only the lifetime of the value has changed. */
     @Override
     @Nullable
     public Change<K, V> toElement(Bytes encodedKey, @Nullable Entry before, @Nullable Entry current) {
@@ -56,7 +60,7 @@ final class ChangesSubscription<K, V> extends KeyedSubscription<Bytes, Entry, Ch
             return null;
         }
         K key = codec.decodeKeyIfReadable(encodedKey);
-        if (key == null) {
+        if (key == null || !isWanted.test(key)) {
             return null;
         }
         V previous = before == null ? null : codec.decodeValueIfReadable(before);
