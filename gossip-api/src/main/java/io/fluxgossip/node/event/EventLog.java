@@ -212,6 +212,21 @@ public final class EventLog {
         return outcomeOf(topicWriter.call(() -> writeOrEnqueue(List.of(value), permits), permits));
     }
 
+    /** Writes one event, and emits its version. Completes empty if it would wait, or if the topic is half full. */
+    Mono<Version> offer(Bytes value) {
+        Mono<Batch> tried = topicWriter.call(() -> writeIfRoom(value), WaitingCalls.permitsFor(value.size()));
+        return outcomeOf(tried.filter(Batch::isFinished));
+    }
+
+    private Batch writeIfRoom(Bytes value) {
+        assert loop.isWithin();
+        Batch batch = new Batch(List.of(value), 0, loop.now());
+        if (waitingBatches.isEmpty() && !replica.capacity().isHalfFull()) {
+            tryWrite(batch);
+        }
+        return batch;
+    }
+
     /** Emits the version of the last event of a batch when that has been written. */
     private Mono<Version> outcomeOf(Mono<Batch> submitted) {
         return topicWriter.observe("gossip.publish", submitted.flatMap(this::whenWritten));

@@ -105,6 +105,11 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
         });
     }
 
+    /** See {@code NodeInternals.offer}. */
+    public Mono<Version> offer(T payload) {
+        return Mono.defer(() -> log.offer(EventCodec.value(List.of(), encodePayload(payload))));
+    }
+
     private Mono<Version> send(T payload, To recipients) {
         return Mono.defer(() -> {
             List<String> names = Access.parts(recipients, Recipients.class).among(members.present());

@@ -7,6 +7,8 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Operators;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /**
  * The base of all subscriptions of a node: it implements demand, cancellation and completion without a queue. A
@@ -17,6 +19,9 @@ import reactor.core.publisher.Operators;
  * Elements are computed and emitted by the delivery task, which runs on one thread at a time; see {@link Delivery}.
  */
 public abstract class ConflatedSubscription<T> implements Subscription {
+
+    /** The context of a subscriber whose stream never completes, and follows its source for as long as that changes. */
+    public static final ContextView LASTING = Context.of(ConflatedSubscription.class, true);
 
     /** Largest number of elements that are emitted before the thread is yielded to other subscribers. */
     private static final int MAX_ELEMENTS_PER_RUN = 64;
@@ -104,9 +109,13 @@ public abstract class ConflatedSubscription<T> implements Subscription {
         }
     }
 
+    private static boolean isLasting(ContextView context) {
+        return context.hasKey(ConflatedSubscription.class);
+    }
+
     /** Completes the stream after the elements for what has changed until the first call of this method. */
     final void onSourceComplete() {
-        if (!isSourceComplete) {
+        if (!isSourceComplete && !isLasting(subscriber.currentContext())) {
             markEnd();
             isSourceComplete = true;
         }

@@ -3,15 +3,13 @@ package io.fluxgossip.node.stream;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the successive snapshots of a topic into maps of the application's objects, for one subscriber. Only entries
+ * Decodes the successive snapshots of a topic into maps of the application's objects. Not thread-safe. Only entries
  * that have changed are decoded; for the others, a map contains the same objects as the one before. Unreadable entries
  * are left out.
  *
@@ -31,13 +29,13 @@ public final class StateDecoder<K, V> {
      * The key object of each row, by its encoding. It is reused, since a key such as an array would not equal it if it
      * were decoded again.
      */
-    private final Map<Bytes, K> decodedKeys = new HashMap<>();
+    private Rows<Bytes, K> decodedKeys = Rows.empty();
 
-    /** The values of each ambiguous key, by the encoding of the key. */
-    private final Map<K, NavigableMap<Bytes, V>> valuesOfAmbiguousKeys = new HashMap<>();
+    /** The values of each ambiguous key, by the encoding of the key. The inner maps are never modified. */
+    private Rows<K, NavigableMap<Bytes, V>> valuesOfAmbiguousKeys = Rows.empty();
 
     /** The encoding of each key that is not ambiguous. */
-    private final Map<K, Bytes> uniqueEncodings = new HashMap<>();
+    private Rows<K, Bytes> uniqueEncodings = Rows.empty();
 
     /** Returns the value of an entry; null if it is unreadable. */
     @FunctionalInterface
@@ -53,6 +51,17 @@ public final class StateDecoder<K, V> {
     StateDecoder(EntryCodec<K, V> codec, ValueDecoder<V> values) {
         this.codec = codec;
         this.valueDecoder = values;
+    }
+
+    /** Returns a decoder that goes on from the same state, and shares its objects. Takes constant time. */
+    StateDecoder<K, V> copy() {
+        StateDecoder<K, V> copy = new StateDecoder<>(codec, valueDecoder);
+        copy.previous = previous;
+        copy.rows = rows;
+        copy.decodedKeys = decodedKeys;
+        copy.valuesOfAmbiguousKeys = valuesOfAmbiguousKeys;
+        copy.uniqueEncodings = uniqueEncodings;
+        return copy;
     }
 
     public Rows<K, V> decode(EncodedSnapshot snapshot) {
@@ -72,10 +81,10 @@ public final class StateDecoder<K, V> {
             rows = rows.with(text, entry == null ? null : valueDecoder.decode(entry));
             return;
         }
-        K key = entry == null
-                ? decodedKeys.remove(encodedKey)
-                : decodedKeys.computeIfAbsent(encodedKey, codec::decodeKeyIfReadable);
+        K known = decodedKeys.get(encodedKey);
+        K key = known != null || entry == null ? known : codec.decodeKeyIfReadable(encodedKey);
         if (key != null) {
+            decodedKeys = decodedKeys.with(encodedKey, entry == null ? null : key);
             rows = rows.with(
                     key, recordAndSelectValue(key, encodedKey, entry == null ? null : valueDecoder.decode(entry)));
         }
@@ -86,21 +95,20 @@ public final class StateDecoder<K, V> {
      * in the parameter and in the result.
      */
     private @Nullable V recordAndSelectValue(K key, Bytes encodedKey, @Nullable V value) {
-        Bytes knownEncoding = uniqueEncodings.remove(key);
-        boolean becomesAmbiguous = knownEncoding != null && !knownEncoding.equals(encodedKey);
-        if (becomesAmbiguous) {
-            valuesOfAmbiguousKeys.put(key, new TreeMap<>(Map.of(knownEncoding, Objects.requireNonNull(rows.get(key)))));
-        }
-        NavigableMap<Bytes, V> values = valuesOfAmbiguousKeys.get(key);
-        if (values == null) {
-            uniqueEncodings.compute(key, (unused, absent) -> value == null ? null : encodedKey);
+        Bytes knownEncoding = uniqueEncodings.get(key);
+        NavigableMap<Bytes, V> knownValues = valuesOfAmbiguousKeys.get(key);
+        if (knownValues == null && (knownEncoding == null || knownEncoding.equals(encodedKey))) {
+            uniqueEncodings = uniqueEncodings.with(key, value == null ? null : encodedKey);
             return value;
         }
-        values.compute(encodedKey, (unused, before) -> value);
-        if (values.isEmpty()) {
-            valuesOfAmbiguousKeys.remove(key);
-            return null;
+
+        NavigableMap<Bytes, V> values = knownValues == null ? new TreeMap<>() : new TreeMap<>(knownValues);
+        if (knownEncoding != null) {
+            values.put(knownEncoding, Objects.requireNonNull(rows.get(key)));
+            uniqueEncodings = uniqueEncodings.with(key, null);
         }
-        return values.lastEntry().getValue();
+        values.compute(encodedKey, (unused, before) -> value);
+        valuesOfAmbiguousKeys = valuesOfAmbiguousKeys.with(key, values.isEmpty() ? null : values);
+        return values.isEmpty() ? null : values.lastEntry().getValue();
     }
 }

@@ -228,12 +228,10 @@ final class ConvergedStates {
                     Disposable::dispose);
         }
 
-        /**
-         * Starts to confirm the states after this one, unless that is running already or the streams have completed.
-         */
+        /** Starts to confirm the states after this one, for as long as the feed has subscribers. */
         private void onFirstState(FirstState first, EncodedSnapshot state) {
             first.state.set(state);
-            if (isCompleted || !isStarted.compareAndSet(false, true)) {
+            if (!isStarted.compareAndSet(false, true)) {
                 first.wakeSubscriber();
                 return;
             }
@@ -241,6 +239,7 @@ final class ConvergedStates {
             long firstNumber = state.number(); // The filter must not retain the state.
             confirmations.update(snapshots
                     .flux()
+                    .contextWrite(ConflatedSubscription.LASTING)
                     .filter(newest -> newest.number() > firstNumber)
                     .concatMap(this::confirmAndPublish, 0)
                     .onErrorResume(this::fail)

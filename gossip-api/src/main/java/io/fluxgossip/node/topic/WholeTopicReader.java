@@ -13,6 +13,7 @@ import io.fluxgossip.node.pipeline.TopicWriter;
 import io.fluxgossip.node.stream.EncodedSnapshot;
 import io.fluxgossip.node.stream.LazyStates;
 import io.fluxgossip.node.stream.Rows;
+import io.fluxgossip.node.stream.SharedStates;
 import io.fluxgossip.node.stream.SnapshotFeed;
 import io.fluxgossip.node.stream.StateDecoder;
 import io.fluxgossip.node.view.LocalView;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,6 +50,7 @@ final class WholeTopicReader<K, V> {
     private final SnapshotFeed snapshots;
     private final ConvergedStates convergedStates;
     private final KeyViews<K, V> keyViews;
+    private final SharedStates<K, V> sharedStates;
     private final AtomicInteger subscriberCount = new AtomicInteger();
 
     /**
@@ -75,6 +76,7 @@ final class WholeTopicReader<K, V> {
         this.codec = codec;
         this.snapshots = new SnapshotFeed(loop, topicWriter::runAfterCalls, store, replica);
         this.convergedStates = new ConvergedStates(loop, snapshots, store, stateConfirmations, mode);
+        this.sharedStates = new SharedStates<>(codec);
         this.keyViews = new KeyViews<>(loop, topicWriter, store, codec, snapshots::currentNumber, ready);
     }
 
@@ -105,7 +107,7 @@ final class WholeTopicReader<K, V> {
 
     /** See {@link ReadableTopic#states}. */
     Flux<Snapshot<K, V>> states() {
-        return decode(snapshots.flux(), (snapshot, rows) -> new Snapshot<>(rows, snapshot.digest()));
+        return counted(sharedStates.decode(snapshots.flux()));
     }
 
     /** See {@link ReadableTopic#converged(Ack)}. Skips a state that has neither other entries nor further writes. */
@@ -147,15 +149,9 @@ final class WholeTopicReader<K, V> {
 
     /** Decodes the states of a source that is emitted when the topic is ready. */
     private Flux<NumberedState<Rows<K, V>>> rows(Mono<Flux<EncodedSnapshot>> states) {
-        return states.flatMapMany(
-                source -> decode(source, (snapshot, rows) -> new NumberedState<>(snapshot.number(), rows)));
-    }
-
-    /** Decodes states for each subscriber separately, so that no two share an object. */
-    private <T> Flux<T> decode(Flux<EncodedSnapshot> states, BiFunction<EncodedSnapshot, Rows<K, V>, T> toElement) {
-        return Flux.defer(() -> {
+        return states.flatMapMany(source -> {
             StateDecoder<K, V> decoder = new StateDecoder<>(codec);
-            return counted(states.map(snapshot -> toElement.apply(snapshot, decoder.decode(snapshot))));
+            return counted(source.map(snapshot -> new NumberedState<>(snapshot.number(), decoder.decode(snapshot))));
         });
     }
 
@@ -178,6 +174,10 @@ final class WholeTopicReader<K, V> {
     /** Returns the age of the oldest change whose confirmation a subscriber is waiting for; 0 if there is none. */
     long lagMillis() {
         return convergedStates.lagMillis();
+    }
+
+    long changeCount() {
+        return snapshots.currentNumber();
     }
 
     int subscriberCount() {

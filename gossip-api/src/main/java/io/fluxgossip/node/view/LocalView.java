@@ -5,7 +5,6 @@ import io.fluxgossip.Diff;
 import io.fluxgossip.LiveMap;
 import io.fluxgossip.View;
 import io.fluxgossip.ViewIndex;
-import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.internal.Durations;
 import io.fluxgossip.node.stream.Rows;
@@ -129,7 +128,7 @@ public final class LocalView<K, V> implements View<K, V> {
 
     /** Emits the same elements as {@link #states}. */
     public Flux<Rows<K, V>> rows() {
-        return distinctResults(query);
+        return engine.distinctResults(query);
     }
 
     @Override
@@ -279,7 +278,7 @@ public final class LocalView<K, V> implements View<K, V> {
 
     @Override
     public Flux<List<Map.Entry<K, V>>> top(int count, Comparator<? super Map.Entry<K, V>> order) {
-        return distinctResults(select(
+        return engine.distinctResults(select(
                 rank("top", (key, value) -> ALL_ROWS, count, order), ALL_ROWS, first -> first.orElse(List.of())));
     }
 
@@ -310,23 +309,17 @@ public final class LocalView<K, V> implements View<K, V> {
 
     @Override
     public Mono<LiveMap<K, V>> keep() {
-        return LocalLiveMap.of(rows(), engine.timers());
+        return LocalLiveMap.of(engine.lastingFlux(query), engine.timers());
     }
 
     @Override
     public Flux<Optional<V>> value(K key) {
         Query<Optional<V>> ofAllRows = select(query, key, value -> value);
-        return Flux.defer(() -> distinctResults(keySources
+        return Flux.defer(() -> engine.distinctResults(keySources
                 .apply(key)
                 .<Query<Optional<V>>>map(
                         source -> new Query.Source<>(source.identity(), source.values(), source.minFirstNumber()))
                 .orElse(ofAllRows)));
-    }
-
-    /** Emits each result of a query whose content differs from the one emitted before. */
-    private <T> Flux<T> distinctResults(Query<T> query) {
-        return engine.flux(
-                query, (before, after) -> SameContent.test(before, after) ? null : after, /* pauseMillis= */ 0);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.fluxgossip.node.view;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.codec.SameContent;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.ThrottledLog;
+import io.fluxgossip.node.stream.ConflatedSubscription;
 import io.fluxgossip.node.stream.Rows;
 import io.fluxgossip.protocol.context.RecentMap;
 import io.fluxgossip.protocol.context.SetMultimap;
@@ -28,10 +30,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Signal;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.Logger;
 import reactor.util.Loggers;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /**
  * Computes the views of one node incrementally. Each {@link Query} that is in use has one <i>stage</i>, which
@@ -95,10 +100,40 @@ public final class ViewEngine {
     private final ThrottledLog log;
     private long stageCount;
 
+    /** The context in which the source stages subscribe to their topics. */
+    private final ContextView sourceContext;
+
+    /** Computes the lasting views once the streams of this engine's sources complete; null before. */
+    private volatile @Nullable ViewEngine successor;
+
     public ViewEngine(Loop loop) {
+        this(loop, Context.empty());
+    }
+
+    private ViewEngine(Loop loop, ContextView sourceContext) {
         this.loop = loop;
+        this.sourceContext = sourceContext;
         this.log = new ThrottledLog(loop::now, LOG::warn);
         this.roundTask = loop.delivery().task(this::runRound);
+    }
+
+    /** Called before the streams complete on a node that goes on running; see {@link #lastingFlux}. */
+    public void continueLastingViews() {
+        successor = new ViewEngine(loop, ConflatedSubscription.LASTING);
+    }
+
+    /**
+     * Emits the results of a query, also after {@code completeStreams}. That call ends the stages that all subscribers
+     * share, so the query is then computed afresh, from sources that do not complete.
+     */
+    <T> Flux<T> lastingFlux(Query<T> query) {
+        return distinctResults(query)
+                .concatWith(Mono.fromSupplier(() -> successor).flatMapMany(next -> next.distinctResults(query)));
+    }
+
+    /** Emits each result of a query whose content differs from the one emitted before. */
+    <T> Flux<T> distinctResults(Query<T> query) {
+        return flux(query, (before, after) -> SameContent.test(before, after) ? null : after, /* pauseMillis= */ 0);
     }
 
     Scheduler timers() {
@@ -469,7 +504,8 @@ public final class ViewEngine {
         @Override
         void compute() {
             if (subscription == null) {
-                subscription = query.states().materialize().subscribe(this::receive);
+                subscription =
+                        query.states().contextWrite(sourceContext).materialize().subscribe(this::receive);
             }
             Signal<?> terminal = terminalSignal;
             NumberedState<T> newest = received;
