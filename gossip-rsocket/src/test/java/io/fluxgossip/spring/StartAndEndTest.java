@@ -218,6 +218,22 @@ class StartAndEndTest {
         assertThat(milestones).containsExactly("orders", true);
     }
 
+    /** The offers of services end with their members, so a rolling update loses nothing without them. */
+    @Test
+    @Tag("long")
+    void applicationThatUsesOnlyDiscoveryStartsWhileItsSeedIsDown() {
+        SpringApplicationBuilder application = new SpringApplicationBuilder(Applications.Everything.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties("fluxgossip.cluster=shop", "spring.main.banner-mode=off")
+                .properties("fluxgossip.seeds=127.0.0.1:" + FreePorts.next())
+                .initializers((GenericApplicationContext context) -> contexts.add(context));
+
+        assertThat(CompletableFuture.runAsync(application::run, task -> new Thread(task).start()))
+                .succeedsWithin(Applications.LIMIT);
+        assertThat(contexts.get(0).getBean(DiscoveryClient.class).getServices()).isEmpty();
+    }
+
     @Test
     void contextOfATestGoesOnWhenAllSeedsHaveFailed() {
         ConfigurableApplicationContext context = startAsTest("fluxgossip.seeds=127.0.0.1:1,127.0.0.1:2");

@@ -1,6 +1,7 @@
 package io.fluxgossip.spring.cloud;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.node.NodeInternals;
 import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.fluxgossip.spring.ShutdownStep;
 import java.time.Duration;
@@ -156,6 +157,7 @@ public final class GossipDiscoveryAutoConfiguration {
             Collection<LoadBalancerClientFactory> balancers =
                     beans.getBeansOfType(LoadBalancerClientFactory.class).values();
             return services.changedServices()
+                    .contextWrite(NodeInternals.LASTING)
                     .flatMap(service -> Mono.delay(SECOND_EVICTION)
                             .thenReturn(service)
                             .flux()
