@@ -42,7 +42,7 @@ class ContextLifecycleTest {
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .run(context -> assertThat(
                                 context.getBean(GossipNode.class).fingerprints().block(Applications.LIMIT))
-                        .containsKeys("flags", "evicted", "services"));
+                        .containsKeys("flags", "cache-evictions", "services"));
     }
 
     @Test

@@ -2,10 +2,7 @@ package io.fluxgossip.compatibility.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.NodeSpec;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.compatibility.NeedsRelease;
 import io.fluxgossip.compatibility.Release;
 import io.fluxgossip.spring.cache.GossipCacheManager;
@@ -14,7 +11,6 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -55,55 +51,30 @@ class MixedCachesTest {
         return Objects.requireNonNull(((CacheManager) created).getCache("prices"));
     }
 
+    /** The upgrade step of the changelog: the versions do not evict for each other, so the caches are cleared afterwards. */
     @Test
-    void evictionLevelsOffAndNoRunningInstanceSendsAgain() throws Exception {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-                CacheLoader old = new CacheLoader()) {
-            List<Cache> running = List.of(
-                    cacheOn(cluster.node("n1"), old.loadClass(GossipCacheManager.class.getName())),
+    void clearingAfterTheLastOldInstanceHasLeftRemovesWhatItsEvictionsHaveMissed() throws Exception {
+        try (SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+                CacheLoader loader = new CacheLoader()) {
+            Cache old = cacheOn(cluster.node("n1"), loader.loadClass(GossipCacheManager.class.getName()));
+            List<Cache> upgraded = List.of(
                     cacheOn(cluster.node("n2"), GossipCacheManager.class),
-                    cacheOn(cluster.add("watcher", NodeSpec::observer), GossipCacheManager.class));
-            running.forEach(cache -> cache.evict("tea"));
-            cluster.advance(Duration.ofSeconds(10));
-            List<String> written = new ArrayList<>();
-            cluster.node("n2")
-                    .topic(TopicSpec.of("evicted", Codec.utf8(), Codec.utf8()))
-                    .states()
-                    .skip(1)
-                    .subscribe(state -> written.addAll(state.entries().values()));
+                    cacheOn(cluster.node("n3"), GossipCacheManager.class));
+            old.put("milk", "stale");
+            upgraded.forEach(cache -> cache.put("tea", "stale"));
+            upgraded.forEach(cache -> cache.put("milk", "stale"));
 
-            for (int i = 0; i < 50; i++) {
-                GossipNode node = cluster.add("pod-" + i);
-                Cache cache = cacheOn(node, GossipCacheManager.class);
-                cluster.advance(Duration.ofSeconds(3));
-                running.forEach(other -> other.put("tea", "stale"));
-                cache.evict("tea");
-                cluster.advance(Duration.ofSeconds(3));
-                assertThat(running).allMatch(other -> other.get("tea") == null);
-                cluster.runUntil(node.leave().toFuture()::isDone);
-            }
+            old.evict("tea");
+            upgraded.get(0).evict("milk");
+            cluster.advance(Duration.ofSeconds(15));
+            assertThat(old.get("milk")).isNotNull();
+            assertThat(upgraded).allMatch(cache -> cache.get("tea") != null && cache.get("milk") == null);
 
-            assertThat(written)
-                    .hasSize(50)
-                    .allSatisfy(value -> assertThat(value.split(" ", -1)).hasSize(4));
-        }
-    }
+            cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone);
+            upgraded.get(0).clear();
+            cluster.advance(Duration.ofSeconds(1));
 
-    @Test
-    void cachesOfBothVersionsEvictEachOthersKeys() throws Exception {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-                CacheLoader old = new CacheLoader()) {
-            List<Cache> caches = List.of(
-                    cacheOn(cluster.node("n1"), old.loadClass(GossipCacheManager.class.getName())),
-                    cacheOn(cluster.node("n2"), GossipCacheManager.class));
-
-            for (int turn = 0; turn < 4; turn++) {
-                caches.forEach(cache -> cache.put("tea", "old"));
-                caches.get(turn % 2).evict("tea");
-                cluster.advance(Duration.ofSeconds(3));
-
-                assertThat(caches).allMatch(cache -> cache.get("tea") == null);
-            }
+            assertThat(upgraded).allMatch(cache -> cache.get("tea") == null);
         }
     }
 }

@@ -5,17 +5,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name under which an eviction is sent to the other instances.
  *
+ * @param cache null for all caches
  * @param key from {@link KeyNames}; null for all entries of the cache
  */
-record CachedName(String cache, @Nullable String key) {
+record CachedName(@Nullable String cache, @Nullable String key) {
 
-    static CachedName parse(String name) {
-        String[] parts = name.split("\n", 2);
-        return new CachedName(parts[0], parts.length < 2 ? null : parts[1]);
-    }
+    static final CachedName ALL_CACHES = new CachedName(null, null);
 
-    @Override
-    public String toString() {
-        return key == null ? cache : cache + "\n" + key;
+    CachedName wholeCache() {
+        return new CachedName(cache, null);
     }
 }

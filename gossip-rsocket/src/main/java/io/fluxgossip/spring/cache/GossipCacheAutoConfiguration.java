@@ -44,11 +44,17 @@ public final class GossipCacheAutoConfiguration {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Spring Boot would fall back on a local cache, whose evictions reach no other instance. */
+    /**
+     * Spring Boot would fall back on a local cache, whose evictions reach no other instance. A {@link
+     * GossipCacheManager} within another manager is no bean, so it is recognized by the topic that it has opened.
+     */
     @Bean
-    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans) {
+    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans, GossipNode node) {
         return () -> {
-            if (beans.getBeanNamesForType(GossipCacheManager.class).length == 0) {
+            boolean hasManager = beans.getBeansOfType(CacheManager.class).values().stream()
+                            .anyMatch(GossipCacheManager.class::isInstance)
+                    || Evictions.isOpenOn(node);
+            if (!hasManager) {
                 throw new IllegalStateException(
                         "fluxgossip.caches needs the dependencies caffeine and spring-context-support, and no other"
                                 + " CacheManager bean, or evictions would reach no other instance. To keep your own, wrap it in a GossipCacheManager");
@@ -61,6 +67,11 @@ public final class GossipCacheAutoConfiguration {
     static CacheAdvicePostProcessor gossipCacheCalls(ListableBeanFactory beans, Environment environment) {
         return new CacheAdvicePostProcessor(
                 beans, environment.getProperty("fluxgossip.evict-on-cache-put", Boolean.class, true));
+    }
+
+    @Bean
+    static CachesEndpointPostProcessor gossipCachesEndpoint(ObjectProvider<GossipNode> node) {
+        return new CachesEndpointPostProcessor(node);
     }
 
     /** A bean method cannot name the type by which Spring Boot finds the provider, since each version has another. */

@@ -8,8 +8,8 @@
  * <ul>
  *   <li>A value is not kept if its key was evicted or updated since its method began ({@code Loads}).
  *   <li>An eviction or update within a transaction drops its key again, on all instances, when the transaction ends.
- *   <li>The entry of an eviction in the topic is a version vector, by which an instance notices that a concurrent
- *       eviction has replaced its own ({@code Evictions}).
+ *   <li>An eviction is an event. An instance that has missed one, or cannot read it, clears all its caches
+ *       ({@code Evictions}).
  * </ul>
  */
 @NullMarked

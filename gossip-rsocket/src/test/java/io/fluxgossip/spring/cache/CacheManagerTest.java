@@ -4,15 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Topic;
-import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Allocations;
-import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.LogLines;
-import io.fluxgossip.model.Limits;
-import io.fluxgossip.model.WriteRefusedException;
 import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.testing.SimulatedCluster;
@@ -48,7 +42,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.interceptor.SimpleKey;
-import reactor.core.publisher.Flux;
+import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 
 /** Checks that an eviction on one instance removes the entry from the caches of all instances. */
 class CacheManagerTest {
@@ -159,11 +153,14 @@ class CacheManagerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', false", "prices, true"})
-    void endpointClearsACacheThatOnlyOthersHaveUsedIfItsNameIsListed(String cacheNames, boolean isCleared) {
+    @CsvSource({"'', true", "prices, true", "'', false", "prices, false"})
+    void endpointClearsACacheThatOnlyOthersHaveUsed(String cacheNames, boolean clearsAll) {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            Cache there = prices(cluster.node("n2"));
-            there.put("tea", "v");
+            CacheManager there = new GossipCacheManager(new CaffeineCacheManager(), cluster.node("n2"));
+            Cache prices = Objects.requireNonNull(there.getCache("prices"));
+            Cache rights = Objects.requireNonNull(there.getCache("rights"));
+            prices.put("tea", "v");
+            rights.put("ann", "v");
             Applications.bare()
                     .withConfiguration(AutoConfigurations.of(
                             GossipCacheAutoConfiguration.class, CachesEndpointAutoConfiguration.class))
@@ -173,10 +170,59 @@ class CacheManagerTest {
                             "management.endpoints.web.exposure.include=caches")
                     .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
                     .run(context -> {
-                        context.getBean(CachesEndpoint.class).clearCaches();
+                        CachesEndpoint endpoint = context.getBean(CachesEndpoint.class);
+                        if (clearsAll) {
+                            endpoint.clearCaches();
+                        } else {
+                            assertThat(endpoint.clearCache("prices", null)).isTrue();
+                        }
                         cluster.runUntilConverged();
-                        assertThat(there.get("tea") == null).isEqualTo(isCleared);
+                        assertThat(prices.get("tea")).isNull();
+                        assertThat(rights.get("ann") == null).isEqualTo(clearsAll);
                     });
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void deleteRequestToTheActuatorClearsACacheThatOnlyOthersHaveUsed() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            Cache there = prices(cluster.node("n2"));
+            Applications.web()
+                    .withPropertyValues("fluxgossip.caches=true", "management.endpoints.web.exposure.include=caches")
+                    .withBean(GossipNode.class, () -> cluster.node("n1"), bean -> bean.setDestroyMethodName(""))
+                    .run(context -> {
+                        for (String path : List.of("/actuator/caches", "/actuator/caches/prices")) {
+                            there.put("tea", "v");
+                            Integer status = Applications.client(context.getSourceApplicationContext())
+                                    .delete()
+                                    .uri(path)
+                                    .response()
+                                    .map(response -> response.status().code())
+                                    .block(Applications.LIMIT);
+                            cluster.runUntilConverged();
+
+                            assertThat(status).isEqualTo(204);
+                            assertThat(there.get("tea")).isNull();
+                        }
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void wrappedManagerStartsOnlyIfItContainsAGossipCacheManager(boolean isGossip) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
+            GossipNode node = cluster.node("n1");
+            Supplier<CacheManager> wrapped = () -> new TransactionAwareCacheManagerProxy(
+                    isGossip ? new GossipCacheManager(new CaffeineCacheManager(), node) : new CaffeineCacheManager());
+            Applications.bare()
+                    .withConfiguration(AutoConfigurations.of(GossipCacheAutoConfiguration.class))
+                    .withPropertyValues("fluxgossip.caches=true")
+                    .withBean(GossipNode.class, () -> node, bean -> bean.setDestroyMethodName(""))
+                    .withBean(CacheManager.class, wrapped, bean -> bean.setLazyInit(true))
+                    .run(context ->
+                            assertThat(context.getStartupFailure() == null).isEqualTo(isGossip));
         }
     }
 
@@ -206,70 +252,6 @@ class CacheManagerTest {
                             .hasSize(2)
                             .allMatch(reads -> reads.count() == 0);
                 });
-    }
-
-    @Test
-    @Tag("slow")
-    void anEvictionThatTheNodeHasNoRoomForArrivesWhenItHas() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
-            GossipNode full = cluster.add("full", spec -> spec.heapBudget(100_000));
-            GossipCacheManager here = new GossipCacheManager(new CaffeineCacheManager(), full);
-            Cache there = prices(cluster).get(0);
-            Topic<String, String> ballast = full.topic(TopicSpec.of("ballast", Codec.utf8(), Codec.utf8()));
-            cluster.runByItself();
-            Flux.range(0, 10_000)
-                    .concatMap(i -> ballast.put("k" + i, ""))
-                    .onErrorComplete(WriteRefusedException.class)
-                    .blockLast(Applications.LIMIT);
-            there.put("role", "admin");
-            // The first evictions still fit into the room that is reserved for small topics.
-            IntStream.range(0, 100)
-                    .forEach(i ->
-                            Objects.requireNonNull(here.getCache("cache" + i)).clear());
-
-            try (LogLines log = LogLines.ofAll()) {
-                Objects.requireNonNull(here.getCache("prices")).evict("role");
-                Await.until("the refusal", () -> log.count("an eviction from cache 'prices' waits") > 0);
-            }
-            ballast.leave().block(Applications.LIMIT);
-
-            Await.until("the eviction", () -> there.get("role") == null);
-        }
-    }
-
-    /** With more evicted keys than the topic of evictions can hold, the whole cache is cleared instead. */
-    @Test
-    @Tag("long")
-    void evictionsArriveAfterKeyLimitOfTopicIsReached() {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
-            List<Cache> prices = prices(cluster);
-            Cache here = prices.get(0);
-            Cache there = prices.get(1);
-            for (int i = 0; i < Limits.DEFAULT.maxKeys(); i++) {
-                here.evict("article-" + i);
-                if (i % 5_000 == 0) {
-                    cluster.advance(Duration.ofMillis(500));
-                }
-            }
-            cluster.runUntilConverged();
-            there.put("new", "old price");
-            here.evict("new");
-            cluster.runUntilConverged();
-            assertThat(there.get("new")).isNull();
-            there.put("x", "old price");
-            here.clear();
-            cluster.runUntilConverged();
-            assertThat(there.get("x")).isNull();
-
-            List<Cache> roles = cluster.nodes().stream()
-                    .map(node -> new GossipCacheManager(new CaffeineCacheManager(), node).getCache("roles"))
-                    .toList();
-            cluster.advance(Duration.ofSeconds(1));
-            roles.get(1).put("ann", "admin");
-            roles.get(0).evict("ann");
-            cluster.runUntilConverged();
-            assertThat(roles.get(1).get("ann")).as("in a cache that is new").isNull();
-        }
     }
 
     @Test
@@ -364,36 +346,24 @@ class CacheManagerTest {
         }
     }
 
-    /** One instance counts its queued evictions. Two fill the topic, since neither sees the queue of the other. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @Test
     @Tag("slow")
-    void clearingFindsRoomAfterImportsOnBusyNodes(int importers) {
-        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-                LogLines log = LogLines.ofAll()) {
-            List<GossipCacheManager> managers = cluster.nodes().stream()
-                    .map(GossipCacheManager::overCaffeine)
-                    .toList();
-            List<Cache> articles = managers.stream()
-                    .map(manager -> manager.getCache("articles"))
-                    .toList();
-            List<Cache> rights =
-                    managers.stream().map(manager -> manager.getCache("rights")).toList();
-            rights.get(1).put("user", "admin");
-            IntStream.range(0, 75_000).forEach(articles.get(0)::evict);
-            cluster.runUntilConverged();
-            for (int i = 0; i < importers; i++) {
-                Cache cache = articles.get(i);
-                IntStream keys = IntStream.range(100_000 * (i + 1), 100_000 * (i + 1) + 26_000);
+    void evictionArrivesAfterImportsOnBusyNodes() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
+            List<Cache> prices = prices(cluster);
+            prices.get(1).put("tea", "old");
+            prices.get(1).put("milk", "current");
+            for (int i = 0; i < 2; i++) {
+                IntStream keys = IntStream.range(0, 60_000);
+                Cache cache = prices.get(i);
                 BusyLoop.runWithin(cluster.nodes().get(i), () -> keys.forEach(cache::evict));
             }
-            cluster.advance(Duration.ofSeconds(5));
-            cluster.runByItself();
 
-            rights.get(0).evict("user");
+            prices.get(0).evict("tea");
+            cluster.advance(Duration.ofSeconds(1));
 
-            Await.until("the eviction", () -> rights.get(1).get("user") == null);
-            assertThat(log.count("an eviction from cache 'rights' waits") > 0).isEqualTo(importers > 1);
+            assertThat(prices.get(1).get("tea")).isNull();
+            assertThat(prices.get(1).get("milk")).isNotNull();
         }
     }
 }

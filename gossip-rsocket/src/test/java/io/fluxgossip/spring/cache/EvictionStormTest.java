@@ -1,0 +1,262 @@
+package io.fluxgossip.spring.cache;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.NodeSpec;
+import io.fluxgossip.fixtures.TestSeeds;
+import io.fluxgossip.spring.TestTransactions;
+import io.fluxgossip.testing.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Instances read and change a database through their caches, during cuts, pauses, restarts, bursts and transactions.
+ * After the faults have ended, each cached value equals the one in the database. No entry expires during a run. {@code
+ * -Dgossip.storms=1000} tries more seeds.
+ */
+@Tag("long")
+class EvictionStormTest {
+
+    private static final int SEEDS = Integer.getInteger("gossip.storms", 10);
+    private static final int ROUNDS = 6;
+    private static final int STEPS = 120;
+    private static final int KEYS = 30;
+    private static final List<String> TABLES = List.of("prices", "rights", "orders");
+
+    @Test
+    void noStaleValueStaysWithDefaultSettings() {
+        runStorms(node -> node);
+    }
+
+    @Test
+    void noStaleValueStaysIfBurstsExceedTheHeapBudget() {
+        runStorms(node -> node.heapBudget(500_000));
+    }
+
+    private static void runStorms(UnaryOperator<NodeSpec> settings) {
+        TestSeeds.each(SEEDS, random -> {
+            try (SimulatedCluster cluster = SimulatedCluster.of(random.nextInt(2, 6), random.nextLong(), settings)) {
+                new Storm(cluster.latency(ofMillis(1), ofMillis(5)), random).run();
+            }
+        });
+    }
+
+    private record Row(String table, int key) {}
+
+    /** One run of an application, with the loads that have read the database and not yet filled the cache. */
+    private static final class Instance {
+        private final GossipNode node;
+        private final GossipCacheManager caches;
+        private final List<Runnable> loads = new ArrayList<>();
+
+        /** Whether it has evicted in this round. A crash would then lose evictions that it has not sent yet. */
+        private boolean hasEvicted;
+
+        Instance(GossipNode node) {
+            this.node = node;
+            this.caches = GossipCacheManager.overCaffeine(node);
+        }
+
+        String name() {
+            return node.id().name();
+        }
+
+        Cache cacheOf(Row row) {
+            return Objects.requireNonNull(caches.getCache(row.table()));
+        }
+    }
+
+    private static final class Storm {
+        private final SimulatedCluster cluster;
+        private final SplittableRandom random;
+        private final List<Instance> instances = new ArrayList<>();
+        private final Map<Row, Integer> database = new HashMap<>();
+
+        /** Whether this round has had a fault, after which a leave may be unable to hand its evictions over. */
+        private boolean hasFault;
+
+        private int checkedValues;
+
+        Storm(SimulatedCluster cluster, SplittableRandom random) {
+            this.cluster = cluster;
+            this.random = random;
+            cluster.nodes().forEach(node -> instances.add(new Instance(node)));
+        }
+
+        void run() {
+            cluster.advance(ofSeconds(15));
+            for (int round = 0; round < ROUNDS; round++) {
+                instances.forEach(this::readAll);
+                boolean allowsFaults = random.nextInt(3) > 0;
+                for (int step = 0; step < STEPS; step++) {
+                    step(allowsFaults);
+                }
+                settle();
+                instances.forEach(this::check);
+            }
+            instances.forEach(this::readAll);
+            cluster.advance(ofSeconds(60));
+            checkedValues = 0;
+            instances.forEach(this::check);
+            assertThat(checkedValues)
+                    .as("values that stay cached in a quiet cluster")
+                    .isEqualTo(instances.size() * TABLES.size() * KEYS);
+        }
+
+        private <T> T any(List<T> items) {
+            return items.get(random.nextInt(items.size()));
+        }
+
+        private void step(boolean allowsFaults) {
+            Instance one = any(instances);
+            Row row = new Row(any(TABLES), random.nextInt(KEYS));
+            int choice = random.nextInt(100);
+            if (choice < 30) {
+                beginLoad(one, row);
+            } else if (choice < 50) {
+                finishLoads(one);
+            } else if (choice < 65) {
+                update(one, row);
+            } else if (choice < 72) {
+                updateInTransaction(one, row);
+            } else if (choice < 74) {
+                burst(one, row);
+            } else if (choice < 76) {
+                restart(one);
+            } else if (choice < 77) {
+                one.node.completeStreams();
+            } else if (choice < 82 && allowsFaults) {
+                fault(one);
+            } else {
+                cluster.advance(ofMillis(random.nextInt(any(List.of(3, 3, 30, 1_000, 20_000)))));
+            }
+        }
+
+        private int stored(Row row) {
+            return database.getOrDefault(row, 0);
+        }
+
+        private void readAll(Instance one) {
+            rows().forEach(row -> one.cacheOf(row).get(row.key(), () -> stored(row)));
+        }
+
+        private void beginLoad(Instance one, Row row) {
+            Cache cache = one.cacheOf(row);
+            if (cache.get(row.key()) == null) {
+                int value = stored(row);
+                one.loads.add(() -> cache.put(row.key(), value));
+            }
+        }
+
+        private static void finishLoads(Instance one) {
+            one.loads.forEach(Runnable::run);
+            one.loads.clear();
+        }
+
+        private void update(Instance one, Row row) {
+            database.merge(row, 1, Integer::sum);
+            evict(one, row);
+        }
+
+        private void evict(Instance one, Row row) {
+            one.hasEvicted = true;
+            if (random.nextInt(100) == 0) {
+                one.cacheOf(row).clear();
+            } else {
+                one.cacheOf(row).evict(row.key());
+            }
+        }
+
+        /** The eviction precedes the commit, and all instances load the old row in between. */
+        private void updateInTransaction(Instance one, Row row) {
+            Runnable commit = () -> {
+                cluster.advance(ofMillis(random.nextInt(30)));
+                instances.forEach(reader -> beginLoad(reader, row));
+                finishLoads(any(instances));
+                database.merge(row, 1, Integer::sum);
+            };
+            new TransactionTemplate(new TestTransactions.Transactions(commit))
+                    .executeWithoutResult(transaction -> evict(one, row));
+        }
+
+        /** Evicts keys that no instance holds, and ends with one that they may hold. */
+        private void burst(Instance one, Row row) {
+            Cache cache = one.cacheOf(row);
+            for (int key = KEYS + random.nextInt(any(List.of(1_500, 15_000))); key >= KEYS; key--) {
+                cache.evict(key);
+            }
+            update(one, row);
+        }
+
+        private void restart(Instance one) {
+            if (!one.hasEvicted) {
+                cluster.crash(one.name());
+                hasFault = true;
+            } else if (!hasFault) {
+                cluster.runUntil(one.node.leave().toFuture()::isDone);
+            } else {
+                return;
+            }
+            instances.set(instances.indexOf(one), new Instance(cluster.restart(one.name())));
+        }
+
+        private void fault(Instance one) {
+            hasFault = true;
+            Instance other = instances.get((instances.indexOf(one) + 1) % instances.size());
+            switch (random.nextInt(5)) {
+                case 0 -> cluster.partition(one.name());
+                case 1 -> cluster.cut(one.name(), other.name());
+                case 2 -> cluster.cutSilently(one.name(), other.name());
+                case 3 -> cluster.pause(one.name(), ofMillis(random.nextInt(1, 50_000)));
+                default -> cluster.heal();
+            }
+        }
+
+        private void settle() {
+            cluster.heal();
+            cluster.advance(ofSeconds(hasFault ? 150 : 20));
+            for (Instance one : instances) {
+                finishLoads(one);
+                one.hasEvicted = false;
+            }
+            hasFault = false;
+        }
+
+        private void check(Instance one) {
+            for (Row row : rows()) {
+                Object cached = ((com.github.benmanes.caffeine.cache.Cache<?, ?>)
+                                one.cacheOf(row).getNativeCache())
+                        .asMap()
+                        .get(row.key());
+                if (cached != null) {
+                    checkedValues++;
+                    assertThat(cached)
+                            .as("%s on %s after %s", row, one.name(), cluster.time())
+                            .isEqualTo(stored(row));
+                }
+            }
+        }
+
+        private static List<Row> rows() {
+            List<Row> rows = new ArrayList<>();
+            for (String table : TABLES) {
+                for (int key = 0; key < KEYS; key++) {
+                    rows.add(new Row(table, key));
+                }
+            }
+            return rows;
+        }
+    }
+}
