@@ -3,6 +3,7 @@ package io.fluxgossip.streams;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.Snapshot;
@@ -13,12 +14,14 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** Counts the values that subscribers decode in a topic of 100 keys. */
 class DecodingCostsTest {
@@ -87,6 +90,37 @@ class DecodingCostsTest {
         assertThat(late.get(0).entries()).containsEntry(7, "old");
         assertThat(late.get(1).entries()).containsEntry(7, "new");
         assertThat(late.get(1).entries().get(8)).isSameAs(early.get(0).entries().get(8));
+    }
+
+    @Test
+    void subscribersOfConvergedStatesShareOneDecodedCopy() {
+        List<Snapshot<Integer, String>> states = new ArrayList<>();
+        for (int subscriber = 0; subscriber < 10; subscriber++) {
+            topic.converged(Ack.holders().orAlone()).subscribe(states::add);
+        }
+        settle();
+
+        topic.put(7, "new").block();
+        settle();
+
+        assertThat(states)
+                .filteredOn(state -> "new".equals(state.entries().get(7)))
+                .hasSize(10);
+        assertThat(decoded).hasValue(101);
+    }
+
+    @Test
+    void convergedStateThatIsReadLateHasItsOwnEntries() {
+        Flux<Snapshot<Integer, String>> converged =
+                topic.converged(Ack.holders().orAlone());
+        converged.subscribe();
+        CompletableFuture<Snapshot<Integer, String>> early = converged.next().toFuture();
+        settle();
+
+        topic.put(7, "new").then(topic.remove(8)).then(topic.put(100, "new")).block();
+        settle();
+
+        assertThat(early.join().entries().values()).hasSize(100).containsOnly("old");
     }
 
     @Test

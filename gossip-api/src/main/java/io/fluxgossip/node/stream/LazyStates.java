@@ -2,7 +2,6 @@ package io.fluxgossip.node.stream;
 
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.model.Bytes;
-import io.fluxgossip.model.CodecException;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.node.codec.EntryCodec;
 import java.io.Serializable;
@@ -17,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * subscriber that takes one element as a barrier does not pay for a large topic. A lookup decodes one value; any other
  * read decodes the whole map, and so does {@link #finishFirst}.
  *
- * <p>Any thread may read the first map, so the {@link StateDecoder} is used under the lock of this object.
+ * <p>Any thread may read the first map.
  */
 public final class LazyStates<K, V> {
 
     private final EntryCodec<K, V> codec;
-    private final StateDecoder<K, V> decoder;
+    private final SharedStates.Decoder<K, V> decoder;
 
-    /** The values that lookups have decoded, so that later reads return the same objects. */
+    /** The values that lookups have decoded, so that decoding the whole map returns the same objects. */
     private final Map<Entry, V> lookedUp = new ConcurrentHashMap<>();
 
     /** Whether no state has been decoded completely yet. */
@@ -33,13 +32,10 @@ public final class LazyStates<K, V> {
     /** The first map, until the subscriber goes on. Used by the thread that delivers. */
     private @Nullable LazyMap first;
 
-    /** The error that has interrupted the decoder, which is unusable then; null if there is none. */
-    private @Nullable CodecException failure;
-
     /** A spec that fails on unreadable entries needs all of them decoded, since that has to end the stream. */
-    public LazyStates(EntryCodec<K, V> codec) {
+    public LazyStates(EntryCodec<K, V> codec, SharedStates.Decoder<K, V> decoder) {
         this.codec = codec;
-        this.decoder = new StateDecoder<>(codec, this::takeOrDecode);
+        this.decoder = decoder;
         this.isLazy = !codec.parts().failsOnUnreadable();
     }
 
@@ -60,17 +56,11 @@ public final class LazyStates<K, V> {
         }
     }
 
-    private synchronized Rows<K, V> decodeAll(EncodedSnapshot snapshot) {
+    private Rows<K, V> decodeAll(EncodedSnapshot snapshot) {
         isLazy = false;
-        if (failure != null) {
-            throw failure;
-        }
-        try {
-            return decoder.decode(snapshot);
-        } catch (CodecException fatal) {
-            failure = fatal;
-            throw fatal;
-        }
+        Rows<K, V> rows = decoder.decode(snapshot, this::takeOrDecode);
+        lookedUp.clear();
+        return rows;
     }
 
     private @Nullable V takeOrDecode(Entry entry) {

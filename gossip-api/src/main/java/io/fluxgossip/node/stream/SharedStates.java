@@ -2,71 +2,103 @@ package io.fluxgossip.node.stream;
 
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.node.codec.EntryCodec;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * Decodes the states of a topic once for all subscribers of {@code states()}. The first subscriber that has demand for a
- * state decodes it on its own thread, so no subscriber waits for another, and nothing is decoded without demand.
- *
- * <p>Invariant: each state that is emitted was derived from the one that was decoded before it. So an entry that has not
- * changed keeps its objects. If two subscribers decode at the same time, the result of the later one is discarded.
+ * Decodes the states of a topic once for all subscribers of equal streams. The first subscriber that needs a state
+ * decodes it on its own thread, so no subscriber waits for another, and nothing is decoded without demand.
  */
 public final class SharedStates<K, V> {
 
     private final EntryCodec<K, V> codec;
 
-    // Guarded by this object
-    private int subscriberCount;
-
-    /** The newest decoded state. It is replaced by an empty reference when the last subscriber has left. */
-    private AtomicReference<@Nullable Decoded<K, V>> newest = new AtomicReference<>();
-
-    /** A state, and the decoder that has produced it. That decoder is only copied. */
-    private record Decoded<K, V>(long number, Snapshot<K, V> state, StateDecoder<K, V> decoder) {}
+    /** The decoders that have subscribers, by the identity of their stream. Guarded by this object. */
+    private final Map<Object, Decoder<K, V>> decoders = new HashMap<>();
 
     public SharedStates(EntryCodec<K, V> codec) {
         this.codec = codec;
     }
 
-    /** Emits each snapshot in decoded form, or a newer one that another subscriber has decoded. */
-    public Flux<Snapshot<K, V>> decode(Flux<EncodedSnapshot> snapshots) {
-        return Flux.using(
-                this::acquire,
-                shared -> snapshots
-                        .map(snapshot -> decode(shared, snapshot))
-                        .distinctUntilChanged(Decoded::number)
-                        .map(Decoded::state),
-                shared -> release());
+    /** Returns a stream whose subscribers share a decoder with those of all streams that have an equal identity. */
+    public <T> Flux<T> flux(Object identity, Function<Decoder<K, V>, Flux<T>> stream) {
+        return Flux.using(() -> acquire(identity), stream, decoder -> release(identity, decoder));
     }
 
-    private Decoded<K, V> decode(AtomicReference<@Nullable Decoded<K, V>> shared, EncodedSnapshot snapshot) {
-        while (true) {
-            Decoded<K, V> before = shared.get();
-            if (before != null && before.number() >= snapshot.number()) {
-                return before;
-            }
-            StateDecoder<K, V> decoder = before == null
-                    ? new StateDecoder<>(codec)
-                    : before.decoder().copy();
-            Decoded<K, V> after = new Decoded<>(
-                    snapshot.number(), new Snapshot<>(decoder.decode(snapshot), snapshot.digest()), decoder);
-            if (shared.compareAndSet(before, after)) {
-                return after;
-            }
+    private synchronized Decoder<K, V> acquire(Object identity) {
+        Decoder<K, V> decoder = decoders.computeIfAbsent(identity, first -> new Decoder<>(codec));
+        decoder.subscriberCount++;
+        return decoder;
+    }
+
+    private synchronized void release(Object identity, Decoder<K, V> decoder) {
+        decoder.subscriberCount--;
+        if (decoder.subscriberCount == 0) {
+            decoders.remove(identity);
         }
     }
 
-    private synchronized AtomicReference<@Nullable Decoded<K, V>> acquire() {
-        subscriberCount++;
-        return newest;
-    }
+    /** A decoded state, and the decoder that has produced it, which is only copied from then on. */
+    private record Decoded<K, V>(EncodedSnapshot snapshot, Rows<K, V> rows, StateDecoder<K, V> decoder) {}
 
-    private synchronized void release() {
-        subscriberCount--;
-        if (subscriberCount == 0) {
-            newest = new AtomicReference<>();
+    /**
+     * Keeps the newest decoded state, and derives each other one from it, so that an entry that has not changed keeps
+     * its objects. If two subscribers decode at the same time, the later one starts again from the result of the other.
+     * Safe for any thread.
+     */
+    public static final class Decoder<K, V> {
+
+        private final EntryCodec<K, V> codec;
+        private final AtomicReference<@Nullable Decoded<K, V>> newest = new AtomicReference<>();
+
+        /** Guarded by the {@link SharedStates}. */
+        private int subscriberCount;
+
+        private Decoder(EntryCodec<K, V> codec) {
+            this.codec = codec;
+        }
+
+        /** Emits each snapshot in decoded form, or a newer one that another subscriber has decoded. */
+        public Flux<Snapshot<K, V>> decodeLatest(Flux<EncodedSnapshot> snapshots) {
+            return snapshots
+                    .map(snapshot -> advanceTo(snapshot, codec::decodeValueIfReadable))
+                    .distinctUntilChanged(decoded -> decoded.snapshot().number())
+                    .map(decoded ->
+                            new Snapshot<>(decoded.rows(), decoded.snapshot().digest()));
+        }
+
+        /** Returns the rows of exactly this snapshot. */
+        Rows<K, V> decode(EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+            Decoded<K, V> latest = advanceTo(snapshot, values);
+            return latest.snapshot().equals(snapshot)
+                    ? latest.rows()
+                    : derive(latest, snapshot, values).rows();
+        }
+
+        /** Returns the newest state, after replacing it by this snapshot if that is newer. */
+        private Decoded<K, V> advanceTo(EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+            while (true) {
+                Decoded<K, V> before = newest.get();
+                if (before != null && before.snapshot().number() >= snapshot.number()) {
+                    return before;
+                }
+                Decoded<K, V> after = derive(before, snapshot, values);
+                if (newest.compareAndSet(before, after)) {
+                    return after;
+                }
+            }
+        }
+
+        private Decoded<K, V> derive(
+                @Nullable Decoded<K, V> base, EncodedSnapshot snapshot, StateDecoder.ValueDecoder<V> values) {
+            StateDecoder<K, V> decoder = base == null
+                    ? new StateDecoder<>(codec, values)
+                    : base.decoder().copy(values);
+            return new Decoded<>(snapshot, decoder.decode(snapshot), decoder);
         }
     }
 }

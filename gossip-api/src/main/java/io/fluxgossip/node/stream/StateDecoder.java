@@ -54,8 +54,8 @@ public final class StateDecoder<K, V> {
     }
 
     /** Returns a decoder that goes on from the same state, and shares its objects. Takes constant time. */
-    StateDecoder<K, V> copy() {
-        StateDecoder<K, V> copy = new StateDecoder<>(codec, valueDecoder);
+    StateDecoder<K, V> copy(ValueDecoder<V> values) {
+        StateDecoder<K, V> copy = new StateDecoder<>(codec, values);
         copy.previous = previous;
         copy.rows = rows;
         copy.decodedKeys = decodedKeys;

@@ -107,13 +107,13 @@ final class WholeTopicReader<K, V> {
 
     /** See {@link ReadableTopic#states}. */
     Flux<Snapshot<K, V>> states() {
-        return counted(sharedStates.decode(snapshots.flux()));
+        return counted(sharedStates.flux(snapshots, decoder -> decoder.decodeLatest(snapshots.flux())));
     }
 
     /** See {@link ReadableTopic#converged(Ack)}. Skips a state that has neither other entries nor further writes. */
     Flux<Snapshot<K, V>> converged(Ack ack) {
-        return Flux.defer(() -> {
-            LazyStates<K, V> decoder = new LazyStates<>(codec);
+        return sharedStates.flux(ack, shared -> {
+            LazyStates<K, V> decoder = new LazyStates<>(codec, shared);
             return counted(convergedStates
                     .flux(ack, decoder::finishFirst)
                     .distinctUntilChanged(Function.identity(), (previous, next) -> !next.hasChangedSince(previous))
