@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
+/** Counts the bytes that leaving topics allocates. */
 class ClosingCostsTest {
 
     @Test

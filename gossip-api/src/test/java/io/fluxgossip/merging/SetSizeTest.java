@@ -29,8 +29,10 @@ class SetSizeTest {
         cluster.close();
     }
 
+    /** An element of the older version. */
     record Guest(String name) {}
 
+    /** The same element after it has gained a field. */
     record GuestWithRole(String name, String role) {}
 
     private <E> SetTopic<String, E> open(String node, Codec<E> elements) {

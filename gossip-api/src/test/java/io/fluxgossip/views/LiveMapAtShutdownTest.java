@@ -1,5 +1,6 @@
 package io.fluxgossip.views;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link LiveMap} follows its view after {@code completeStreams}, while the streams of that view complete. */
 class LiveMapAtShutdownTest {
@@ -56,6 +58,25 @@ class LiveMapAtShutdownTest {
             kept.join().dispose();
             cluster.advance(ofSeconds(1));
             assertThat(((LocalTopic<?, ?>) keys.get(1)).subscriberCount()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "converged"})
+    void mapKeepsItsLastRowsIfTheNodeClosesAtOnce(String kind) {
+        try (SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(ofMillis(50))) {
+            List<Topic<String, String>> keys = cluster.topics(TopicSpec.of("keys", Codec.utf8(), Codec.utf8()));
+            keys.get(0).put("key-1", "tenant-1").block();
+            CompletableFuture<LiveMap<String, String>> kept =
+                    viewOf(keys.get(1), kind).keep().toFuture();
+            cluster.advance(ofSeconds(15));
+
+            cluster.node("n2").completeStreams();
+            cluster.advance(ofMillis(1));
+            cluster.node("n2").dispose();
+            cluster.advance(ofSeconds(1));
+
+            assertThat(kept.join().get("key-1")).isEqualTo("tenant-1");
         }
     }
 }

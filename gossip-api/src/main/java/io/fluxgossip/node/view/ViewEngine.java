@@ -2,6 +2,8 @@ package io.fluxgossip.node.view;
 
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.codec.SameContent;
+import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.TopicClosedException;
 import io.fluxgossip.node.loop.Delivery;
 import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.node.loop.ThrottledLog;
@@ -127,8 +129,11 @@ public final class ViewEngine {
      * share, so the query is then computed afresh, from sources that do not complete.
      */
     <T> Flux<T> lastingFlux(Query<T> query) {
-        return distinctResults(query)
-                .concatWith(Mono.fromSupplier(() -> successor).flatMapMany(next -> next.distinctResults(query)));
+        Flux<T> afterCompletion = Mono.fromSupplier(() -> successor)
+                .flatMapMany(next -> next.distinctResults(query))
+                .onErrorComplete(NodeClosedException.class)
+                .onErrorComplete(TopicClosedException.class);
+        return distinctResults(query).concatWith(afterCompletion);
     }
 
     /** Emits each result of a query whose content differs from the one emitted before. */
