@@ -51,7 +51,7 @@ class MixedCachesTest {
         return Objects.requireNonNull(((CacheManager) created).getCache("prices"));
     }
 
-    /** The upgrade step of the changelog: the versions do not evict for each other, so the caches are cleared afterwards. */
+    /** The versions do not evict for each other, so the upgrade ends with clearing the caches. */
     @Test
     void clearingAfterTheLastOldInstanceHasLeftRemovesWhatItsEvictionsHaveMissed() throws Exception {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1);

@@ -25,10 +25,10 @@ final class CachesEndpointPostProcessor extends AbstractAdvisingBeanPostProcesso
     private static final String CLEAR_ALL = "clearCaches";
     private static final String CLEAR_ONE = "clearCache";
 
-    private final ObjectProvider<GossipNode> node;
+    private final ObjectProvider<GossipNode> nodes;
 
-    CachesEndpointPostProcessor(ObjectProvider<GossipNode> node) {
-        this.node = node;
+    CachesEndpointPostProcessor(ObjectProvider<GossipNode> nodes) {
+        this.nodes = nodes;
         StaticMethodMatcherPointcutAdvisor clearing =
                 new StaticMethodMatcherPointcutAdvisor((MethodInterceptor) this::clear) {
                     @Override
@@ -55,8 +55,10 @@ final class CachesEndpointPostProcessor extends AbstractAdvisingBeanPostProcesso
     }
 
     private void send(CachedName name) {
-        try (Evictions evictions = Evictions.open(node.getObject())) {
-            evictions.send(name);
-        }
+        nodes.stream().filter(Evictions::mayBeOpenOn).forEach(node -> {
+            try (Evictions evictions = Evictions.open(node)) {
+                evictions.send(name);
+            }
+        });
     }
 }

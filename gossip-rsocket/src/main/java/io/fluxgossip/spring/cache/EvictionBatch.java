@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The evictions of one event, each of them once. Not thread-safe.
  *
  * <p>The text of an event is a sequence of items. An item is a length, a mark and that many characters: {@code
- * 6=prices} selects a cache, {@code 6:Long\n5} evicts a key from the selected cache, and {@code 6!prices} clears a cache.
- * Any other text clears all caches.
+ * 6=prices} selects a cache, {@code 6:Long\n5} evicts a key from the selected cache, and {@code 6!prices} clears a
+ * cache. Any other text clears all caches.
  */
 final class EvictionBatch {
 

@@ -7,6 +7,7 @@ import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -49,12 +50,10 @@ public final class GossipCacheAutoConfiguration {
      * GossipCacheManager} within another manager is no bean, so it is recognized by the topic that it has opened.
      */
     @Bean
-    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans, GossipNode node) {
+    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans, ObjectProvider<GossipNode> nodes) {
         return () -> {
-            boolean hasManager = beans.getBeansOfType(CacheManager.class).values().stream()
-                            .anyMatch(GossipCacheManager.class::isInstance)
-                    || Evictions.isOpenOn(node);
-            if (!hasManager) {
+            Map<String, CacheManager> managers = beans.getBeansOfType(CacheManager.class); // creates lazy ones
+            if (managers.isEmpty() || nodes.stream().noneMatch(Evictions::mayBeOpenOn)) {
                 throw new IllegalStateException(
                         "fluxgossip.caches needs the dependencies caffeine and spring-context-support, and no other"
                                 + " CacheManager bean, or evictions would reach no other instance. To keep your own, wrap it in a GossipCacheManager");
@@ -70,8 +69,8 @@ public final class GossipCacheAutoConfiguration {
     }
 
     @Bean
-    static CachesEndpointPostProcessor gossipCachesEndpoint(ObjectProvider<GossipNode> node) {
-        return new CachesEndpointPostProcessor(node);
+    static CachesEndpointPostProcessor gossipCachesEndpoint(ObjectProvider<GossipNode> nodes) {
+        return new CachesEndpointPostProcessor(nodes);
     }
 
     /** A bean method cannot name the type by which Spring Boot finds the provider, since each version has another. */

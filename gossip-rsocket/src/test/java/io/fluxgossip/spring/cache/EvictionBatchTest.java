@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The text of an event contains each eviction, or a wider one. */
 class EvictionBatchTest {
 
     private static List<CachedName> received(CachedName... sent) {

@@ -24,12 +24,12 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Instances read and change a database through their caches, during cuts, pauses, restarts, bursts and transactions.
  * After the faults have ended, each cached value equals the one in the database. No entry expires during a run. {@code
- * -Dgossip.storms=1000} tries more seeds.
+ * -Dgossip.seeds=1000} tries more seeds.
  */
 @Tag("long")
 class EvictionStormTest {
 
-    private static final int SEEDS = Integer.getInteger("gossip.storms", 10);
+    private static final int SEEDS = Integer.getInteger("gossip.seeds", 10);
     private static final int ROUNDS = 6;
     private static final int STEPS = 120;
     private static final int KEYS = 30;
