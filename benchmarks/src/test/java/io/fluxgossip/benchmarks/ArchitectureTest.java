@@ -30,6 +30,7 @@ class ArchitectureTest {
     /** The packages that measure something, and what they share. */
     private static final List<String> MEASURES = List.of(
             "simulator",
+            "caches",
             "clusters",
             "crash",
             "libraries",
@@ -77,6 +78,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule eventsDependOnlyOnLibrariesAndJvm = dependsOnlyOn("events", "libraries", "jvm");
+
+    @ArchTest
+    static final ArchRule cachesDependOnlyOnLibrariesAndJvm = dependsOnlyOn("caches", "libraries", "jvm");
 
     @ArchTest
     static final ArchRule processesDependOnlyOnLibrariesAndJvm = dependsOnlyOn("processes", "libraries", "jvm");

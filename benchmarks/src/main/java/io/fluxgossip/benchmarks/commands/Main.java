@@ -1,5 +1,6 @@
 package io.fluxgossip.benchmarks.commands;
 
+import io.fluxgossip.benchmarks.caches.CacheTrial;
 import io.fluxgossip.benchmarks.clusters.ClusterRuns;
 import io.fluxgossip.benchmarks.clusters.Comparison;
 import io.fluxgossip.benchmarks.clusters.Course;
@@ -17,6 +18,9 @@ import io.fluxgossip.benchmarks.journal.JournalCosts;
 import io.fluxgossip.benchmarks.jvm.FigureLine;
 import io.fluxgossip.benchmarks.jvm.Jvm;
 import io.fluxgossip.benchmarks.jvm.Turns;
+import io.fluxgossip.benchmarks.ledger.Feature;
+import io.fluxgossip.benchmarks.ledger.FeatureLedger;
+import io.fluxgossip.benchmarks.libraries.CacheLibrary;
 import io.fluxgossip.benchmarks.libraries.Library;
 import io.fluxgossip.benchmarks.processes.Kind;
 import io.fluxgossip.benchmarks.processes.ProcessRuns;
@@ -29,6 +33,7 @@ import io.fluxgossip.benchmarks.simulator.ModeCosts;
 import io.fluxgossip.benchmarks.simulator.Scenario;
 import io.fluxgossip.benchmarks.simulator.StrategyCosts;
 import io.fluxgossip.benchmarks.simulator.ZoneFailure;
+import io.fluxgossip.benchmarks.tables.CacheTable;
 import io.fluxgossip.benchmarks.tables.ClusterTables;
 import io.fluxgossip.benchmarks.tables.CostTables;
 import io.fluxgossip.benchmarks.tables.CrashTable;
@@ -355,6 +360,28 @@ public final class Main {
             @Option(names = "--nodes", required = true, paramLabel = "<n>") int nodes)
             throws Exception {
         EventTrial.measure(peer, nodes).forEach(FigureLine::print);
+    }
+
+    @Command(
+            description = "Measure hit rate, delay and bytes of caches at 1,000 evictions a second, against Hazelcast"
+                    + " and Redis, which needs redis-server. Takes 10 minutes.")
+    void caches(@Mixin Output out) throws IOException {
+        out.write(CacheTable.of(CacheTrial.inTurn(/* turns= */ 3, jvm(), out.start())));
+    }
+
+    @Command(name = "cache-trial", hidden = true, description = "Measure the caches of one library in this JVM.")
+    void cacheTrial(@Option(names = "--peer", required = true, paramLabel = "<peer>") CacheLibrary peer)
+            throws IOException {
+        CacheTrial.measure(peer, CacheTrial.KEYS).forEach(FigureLine::print);
+    }
+
+    @Command(
+            description = "Simulate each feature at two sizes, and print the bytes that it allocates and sends, as"
+                    + " recorded in benchmarks/features.txt. Takes a minute.")
+    void features() {
+        FeatureLedger ledger = new FeatureLedger();
+        Feature.all().forEach(ledger::measure);
+        System.out.print(ledger);
     }
 
     @Command(

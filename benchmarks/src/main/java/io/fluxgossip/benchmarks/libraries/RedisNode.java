@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,33 @@ final class RedisNode implements Node {
         return connection.sync()::get;
     }
 
+    /** Returns the client-side cache of this client. Closing it closes the client. */
+    NearCache nearCache() {
+        CachedState state = new CachedState();
+        tracking(state);
+        return new NearCache() {
+            @Override
+            public @Nullable String get(String key) {
+                return state.get(key);
+            }
+
+            @Override
+            public void change(String key, String value) {
+                state.put(key, value);
+            }
+
+            @Override
+            public long misses() {
+                return state.misses.sum();
+            }
+
+            @Override
+            public void close() {
+                RedisNode.this.close();
+            }
+        };
+    }
+
     private State tracking(CachedState state) {
         connection.addListener(state::invalidate);
         connection.sync().clientTracking(TrackingArgs.Builder.enabled());
@@ -93,6 +121,7 @@ final class RedisNode implements Node {
 
     private class CachedState implements State {
         private final Map<String, String> cache = new HashMap<>();
+        private final LongAdder misses = new LongAdder();
         private long invalidations;
 
         private synchronized void invalidate(PushMessage message) {
@@ -115,6 +144,7 @@ final class RedisNode implements Node {
                 }
                 before = invalidations;
             }
+            misses.increment();
             String value = connection.sync().get(key);
             synchronized (this) {
                 if (value != null && invalidations == before) {

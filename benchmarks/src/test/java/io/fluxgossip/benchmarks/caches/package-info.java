@@ -1,0 +1,4 @@
+@NullMarked
+package io.fluxgossip.benchmarks.caches;
+
+import org.jspecify.annotations.NullMarked;
