@@ -7,6 +7,7 @@ import io.fluxgossip.spring.GossipAutoConfiguration;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -44,11 +45,15 @@ public final class GossipCacheAutoConfiguration {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Spring Boot would fall back on a local cache, whose evictions reach no other instance. */
+    /**
+     * Spring Boot would fall back on a local cache, whose evictions reach no other instance. A {@link
+     * GossipCacheManager} within another manager is no bean, so it is recognized by the topic that it has opened.
+     */
     @Bean
-    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans) {
+    SmartInitializingSingleton gossipCacheCheck(ListableBeanFactory beans, ObjectProvider<GossipNode> nodes) {
         return () -> {
-            if (beans.getBeanNamesForType(GossipCacheManager.class).length == 0) {
+            Map<String, CacheManager> managers = beans.getBeansOfType(CacheManager.class); // creates lazy ones
+            if (managers.isEmpty() || nodes.stream().noneMatch(Evictions::mayBeOpenOn)) {
                 throw new IllegalStateException(
                         "fluxgossip.caches needs the dependencies caffeine and spring-context-support, and no other"
                                 + " CacheManager bean, or evictions would reach no other instance. To keep your own, wrap it in a GossipCacheManager");
@@ -61,6 +66,11 @@ public final class GossipCacheAutoConfiguration {
     static CacheAdvicePostProcessor gossipCacheCalls(ListableBeanFactory beans, Environment environment) {
         return new CacheAdvicePostProcessor(
                 beans, environment.getProperty("fluxgossip.evict-on-cache-put", Boolean.class, true));
+    }
+
+    @Bean
+    static CachesEndpointPostProcessor gossipCachesEndpoint(ObjectProvider<GossipNode> nodes) {
+        return new CachesEndpointPostProcessor(nodes);
     }
 
     /** A bean method cannot name the type by which Spring Boot finds the provider, since each version has another. */
