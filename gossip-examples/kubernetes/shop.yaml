@@ -1,4 +1,4 @@
-# Three instances of the shop that find each other by the headless Service shop-gossip. docs/guide/production.md has the reasons.
+# Three instances of the shop that find each other by the headless Service shop-gossip. docs/production.md has the reasons.
 #   mvn install -pl gossip-examples/spring-shop -am -Pquick
 #   mvn -pl gossip-examples/spring-shop -Pquick spring-boot:build-image -Dspring-boot.build-image.imageName=spring-shop:latest
 #   kubectl apply -f gossip-examples/kubernetes/shop.yaml
@@ -81,7 +81,7 @@ spec:
   ports:
     - {name: http, port: 80, targetPort: http}
 ---
-# While one instance is there the state is.
+# The state survives as long as one pod is running.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -6,7 +6,7 @@ metadata:
 spec:
   secretName: shop-gossip-tls
   # All pods show this certificate, so its wildcard must match FLUXGOSSIP_NAME below.
-  # A running cluster moves in steps, and nodes with durable topics keep their names: docs/reference/deployment.md.
+  # A running cluster moves in steps, and nodes with durable topics keep their names: docs/security.md.
   dnsNames: ["*.shop"]
   duration: 2160h
   usages: [server auth, client auth]

@@ -1,5 +1,5 @@
 # Incidents for "promtool test rules", with one sample a minute. Each begins after ten quiet minutes.
-rule_files: [../../../../docs/reference/alerts.yml]
+rule_files: [../../../../gossip-examples/monitoring/alerts.yml]
 tests:
   - name: a node is cut off
     interval: 1m

@@ -19,7 +19,7 @@ import kotlinx.coroutines.withTimeout
 
 private const val LAST_PRICE = 40
 
-/** Fails unless the functions below work as docs/reference/frameworks.md says. Each node has keys of its own. */
+/** Fails unless the functions below work as docs/production.md says. Each node has keys of its own. */
 fun checkCoroutines(node: GossipNode) = runBlocking {
     withTimeout(60_000) {
         val key = node.id().name()

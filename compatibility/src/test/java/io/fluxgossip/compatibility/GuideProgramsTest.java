@@ -3,16 +3,18 @@ package io.fluxgossip.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Guide;
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the programs of the guide against this build as they are written, and expects the output on their pages. */
+/** Runs the programs of the manual against this build as they are written, and expects the output on their pages. */
 class GuideProgramsTest {
 
     private static String block(String language, String page) {
@@ -24,7 +26,7 @@ class GuideProgramsTest {
         return block("java", page.substring(page.lastIndexOf("```java", page.indexOf(" main("))));
     }
 
-    /** Returns the pages with a program that needs no framework and no input. */
+    /** Returns the pages of the release with a program that needs no framework and no input. */
     static List<String> pages() {
         return List.of(
                 "compose-streams",
@@ -38,11 +40,17 @@ class GuideProgramsTest {
                 "from-redis");
     }
 
+    static List<Named<String>> programs() throws IOException {
+        return Manual.programs().stream()
+                .map(text -> Named.of(text.split("public class ", -1)[1].split(" ", -1)[0], text))
+                .toList();
+    }
+
     @ParameterizedTest
-    @MethodSource("pages")
+    @MethodSource("programs")
     @Tag("slow")
-    void programPrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
-        assertPrintsWhatPageShows(Guide.CURRENT.page(name), directory);
+    void programPrintsWhatItsPageShows(String programAndOutput, @TempDir Path directory) throws IOException {
+        assertPrintsWhatPageShows(programAndOutput, directory);
     }
 
     @ParameterizedTest
@@ -50,7 +58,7 @@ class GuideProgramsTest {
     @NeedsRelease
     @Tag("api-and-data")
     void programOfReleasePrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
-        assertPrintsWhatPageShows(Guide.RELEASE.page(name), directory);
+        assertPrintsWhatPageShows(Guide.RELEASE.example(name), directory);
     }
 
     private static void assertPrintsWhatPageShows(String page, Path directory) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the programs and the commands of docs/guide/tutorial.md, types its inputs, and expects its outputs.
+ * Runs the programs and the commands of docs/tutorial.md, types its inputs, and expects its outputs.
  */
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the page with sh")
@@ -69,7 +69,7 @@ class TutorialTest {
     @ParameterizedTest
     @EnumSource
     void eachStepPrintsWhatThePageShows(Guide guide) throws IOException, InterruptedException {
-        String page = guide.page("tutorial");
+        String page = guide.example("tutorial");
         for (String program : found("```java\n(.*?)```", page)) {
             Files.writeString(
                     directory.resolve(found("public class (\\w+)", program).get(0) + ".java"), program);

@@ -247,7 +247,7 @@ public final class CheckedJson<T> {
                 if (!survives(writer, object)) {
                     hasEnded = true;
                     LOG.warn(
-                            "{} reads back another value than it has written: a {} differs{}. See docs/reference/codecs.md",
+                            "{} reads back another value than it has written: a {} differs{}. See docs/codecs.md",
                             codec,
                             object.getClass().getName(),
                             SameContent.firstDifference(object, read(writer, json))

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 
-/** Checks the paths of writes among readers, and what docs/reference/security.md says about rights. */
+/** Checks the paths of writes among readers, and what docs/security.md says about rights. */
 @Tag("virtual-time")
 class ReadOnlyMembersTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that {@code converged()} advances during continuous writes. Time is virtual; each test prints its row for
- * docs/reference/costs.md.
+ * benchmarks/results/costs.md.
  */
 @Tag("virtual-time")
 class ConvergedUnderLoadTest {

@@ -15,14 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the packages, classes and methods named in docs/internals/architecture.md and
- * docs/internals/extending.md exist, and so does each test that any page names.
+ * Checks that the packages, classes and methods named in docs/internals/architecture.md exist, and
+ * so does each test that any page names.
  */
 class ArchitecturePageTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path PAGE = ROOT.resolve("docs/internals/architecture.md");
-    private static final Path EXTENDING = ROOT.resolve("docs/internals/extending.md");
     private static final List<String> MODULES = List.of(
             "gossip-api",
             "simulator",
@@ -34,7 +33,7 @@ class ArchitecturePageTest {
 
     private static List<String> found(String pattern) throws IOException {
         return Pattern.compile(pattern)
-                .matcher(Files.readString(PAGE) + Files.readString(EXTENDING))
+                .matcher(Files.readString(PAGE))
                 .results()
                 .map(MatchResult::group)
                 .toList();

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table in docs/reference/meters.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it.
+ * The table in docs/troubleshooting.md is generated from the meters of a node; {@code -Dgossip.write=true} writes it.
  */
 class MetersPageTest {
 
-    private static final Path PAGE = Path.of("../docs/reference/meters.md");
+    private static final Path PAGE = Path.of("../docs/troubleshooting.md");
     private static final String HEAD = "| Meter | Type | Unit | Meaning |\n|---|---|---|---|\n";
 
     private static String row(Meter.Id meter) {

@@ -45,7 +45,7 @@ public final class BusyStorm implements LongConsumer {
             Mode.sync(),
             Mode.adaptive(ofSeconds(1)));
 
-    /** The bound of guarantees.md for an interval of a second, from when all nodes have noticed the departure. */
+    /** The bound of the manual for an interval of a second, from when all nodes have noticed the departure. */
     private static final Duration AGREEMENT = ofSeconds(20);
 
     private static final Duration CALL_LIMIT = ofSeconds(60);

@@ -128,7 +128,7 @@ final class EventChecks {
 
     /**
      * A topic that is not ready reports expired events as missed only if the clocks are right; see
-     * docs/reference/events.md.
+     * docs/events.md.
      */
     private void ready(Opening opening) {
         opening.isReady = true;

@@ -23,7 +23,7 @@ class FeatureFlagsTest {
     @Test
     void thePageAboutTestingShowsTheCodeThatCompiles() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/fluxgossip/examples/FeatureFlagsTest.java"));
-        String page = Files.readString(Path.of("../docs/reference/test-kit.md"));
+        String page = Files.readString(Path.of("../docs/testing.md"));
         String fromCluster = page.substring(page.indexOf("try (SimulatedCluster cluster"));
         String shown = fromCluster.substring(0, fromCluster.indexOf("```"));
         assertThat(withoutSpacing(source)).contains(withoutSpacing(shown));

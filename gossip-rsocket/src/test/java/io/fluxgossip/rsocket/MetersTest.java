@@ -110,7 +110,7 @@ class MetersTest {
         }
     }
 
-    /** docs/reference/spring-boot.md describes this for monitoring systems that charge for each series. */
+    /** docs/spring-boot.md describes this for monitoring systems that charge for each series. */
     @Test
     void withoutHistogramsATopicHasFewSeries() {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -29,7 +29,7 @@ class SaturationTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
     /**
-     * Maximum age of a lost write: twice the interval of {@code durable()}, as docs/reference/durability.md allows,
+     * Maximum age of a lost write: twice the interval of {@code durable()}, as docs/durability.md allows,
      * plus a stall of the machine.
      */
     private static final long MAX_LOST_MILLIS = 2_500;

@@ -139,7 +139,7 @@ public final class Main {
                     Integer turns,
             @Mixin Output out)
             throws Exception {
-        out.defaultTo(Path.of("docs/reference/benchmarks.md"));
+        out.defaultTo(Path.of("benchmarks/results/benchmarks.md"));
         out.require(turns == null || turns >= 1, "--turns must be at least 1, was " + turns);
         sizes(nodes, out);
         Consumer<String> progress = out.start();

@@ -21,7 +21,7 @@ final class Output {
             names = "--out",
             paramLabel = "<page>",
             description =
-                    "Page to write the tables to, between its markers if it exists (default: stdout; for report, docs/reference/benchmarks.md).")
+                    "Page to write the tables to, between its markers if it exists (default: stdout; for report, benchmarks/results/benchmarks.md).")
     private @Nullable Path path;
 
     @Spec(Spec.Target.MIXEE)

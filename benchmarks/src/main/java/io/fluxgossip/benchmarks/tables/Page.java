@@ -35,8 +35,8 @@ public record Page(Path path, String before, String generated, String after) {
     }
 
     /**
-     * Returns the path of the picture of this page: {@code docs/internals/convergence.svg} for {@code
-     * docs/internals/convergence.md}.
+     * Returns the path of the picture of this page: {@code benchmarks/results/convergence.svg} for {@code
+     * benchmarks/results/convergence.md}.
      */
     public Path picture() {
         String stem = path.getFileName().toString().replaceFirst("\\.[^.]*$", "");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("virtual-time")
 class CostsCommandTest {
 
-    private static final Path STRATEGIES = Path.of("../docs/internals/strategies.md");
+    private static final Path STRATEGIES = Path.of("../benchmarks/results/strategies.md");
 
     @TempDir
     private Path folder = Path.of("replaced");

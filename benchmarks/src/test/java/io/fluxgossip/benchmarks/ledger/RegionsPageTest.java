@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The table of the guide to regions shows the recorded ledger. {@code -Dgossip.write=true} writes it again. */
 class RegionsPageTest {
 
-    private static final Path PAGE = Path.of("../docs/guide/regions.md");
+    private static final Path PAGE = Path.of("../docs/speed.md");
 
     private static final List<Map.Entry<String, String>> ROWS = List.of(
             Map.entry("millis-until-write-arrives", "A write has reached all instances"),

@@ -70,12 +70,12 @@ class GrowthTest {
 
     @Test
     void convergencePageHasEverySizeAndItsChartExists() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../docs/internals/convergence.md")).stream()
+        assertThat(Files.readAllLines(Path.of("../benchmarks/results/convergence.md")).stream()
                         .filter(line -> line.matches("\\| [0-9,]+ \\|.*")))
                 .hasSize(9)
                 .last()
                 .asString()
                 .startsWith("| 100,000 |");
-        assertThat(Path.of("../docs/internals/convergence.svg")).exists();
+        assertThat(Path.of("../benchmarks/results/convergence.svg")).exists();
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("virtual-time")
 class MatrixTest {
 
-    private static final Path PAGE = Path.of("../docs/internals/reconciliation.md");
+    private static final Path PAGE = Path.of("../benchmarks/results/reconciliation.md");
 
     @Test
     @Tag("long")

@@ -291,8 +291,8 @@ final class ConvergedStorm {
     }
 
     /**
-     * A member that needs the room of owned values "drops them, and fetches them again if the owner returns and still
-     * has the topic open".
+     * Owned values are dropped "when another value of the topic needs their room", and can be fetched again only from
+     * an owner that still has the topic open.
      */
     private boolean hasEndedWithItsTopic(Write write) {
         return isTight

@@ -18,7 +18,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 
 /**
  * The bytes of frames that converged state adds among many nodes; {@code -Dgossip.nodes=500} sets their number. It
- * prints the figures of docs/reference/costs.md.
+ * prints the figures of benchmarks/results/costs.md.
  */
 @Tag("long")
 class ConvergedTrafficTest {

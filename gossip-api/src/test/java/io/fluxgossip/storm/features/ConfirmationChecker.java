@@ -80,7 +80,7 @@ final class ConfirmationChecker implements Checker {
                 .subscribe(
                         held -> {
                             world.log(ack + " confirms " + write + ": " + held.by());
-                            // "Each member that the Ack argument requires holds the write".
+                            // "Each member that the Ack requires holds the write".
                             world.check(
                                     held.by().size() >= needed,
                                     "ack: too few members",
@@ -90,7 +90,7 @@ final class ConfirmationChecker implements Checker {
                                     .forEach(member -> topic.confirmed(member, write, "confirmed but not held"));
                         },
                         error -> {
-                            // "Failed members do not count, unless all others have failed".
+                            // "A node whose other members have all failed [...] its acknowledged writes fail".
                             boolean mustSucceed = isEasy
                                     && (members.size() > 1 || !caller.hasSeenFailure || variant == 5)
                                     && caller.isUp()

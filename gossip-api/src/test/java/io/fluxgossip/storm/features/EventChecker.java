@@ -160,8 +160,8 @@ final class EventChecker implements Checker {
                     sender);
             // An instance that is disconnected "for a shorter time, including the time to reconnect, receives
             // everything afterwards, and so does a busy subscriber". Events are also missed if they "were lost with a
-            // crashed sender", or if "several nodes send more than fits". If "the clock of a node is set forward", "the
-            // events that it keeps then expire earlier".
+            // crashed sender", or if "several nodes send more than fits". On a node whose clock jumps forward,
+            // "its events expire earlier".
             Sent oldest = oldestUndelivered(sender);
             boolean hasReason = (isSlow && oldest.at <= world.now() - keep + World.TICK)
                     || sender.countsAsCrashed()

@@ -149,7 +149,7 @@ final class IdleChecker {
             String kind =
                     world.plan.has(Feature.OBSERVERS) ? "observer: members exchange more" : "idle: too many exchanges";
             holds.put(kind, grown.applyAsLong("exchanges.started") <= 1.2 * ofMembers);
-            // "Beyond 500 ms, probes time out before their answers arrive, and are repeated."
+            // "Beyond a round trip of 500 ms, probes time out before their answers arrive, and are repeated."
             double messagesPerExchange = world.roundTrips(1) > 500 ? 5 : 3;
             holds.put("idle: too many messages", grown.applyAsLong("messages") <= messagesPerExchange * exchanges);
 

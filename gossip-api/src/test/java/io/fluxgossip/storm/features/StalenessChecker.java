@@ -87,7 +87,7 @@ final class StalenessChecker implements Checker {
     }
 
     /**
-     * "Allow 16 round trips for each maxLinks² of them (256 by default), rounded up." A few members that are all
+     * "Allow 16 round trips for each maxLinks² members that a check needs, rounded up." A few members that are all
      * connected need no such allowance.
      */
     private static long roundTripsOfRelays(Plan plan) {

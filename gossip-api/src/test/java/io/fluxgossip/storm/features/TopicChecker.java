@@ -285,7 +285,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
      */
     private void onReady(Instance instance, Map<Instance, List<Write>> before, List<Instance> established) {
         ready.add(instance);
-        // "Those members can be reached, are not suspected".
+        // "Those members can be reached, and are not suspected".
         boolean areAllReachable = world.disturbedAt < Objects.requireNonNull(openedAt.get(instance)) - World.SPREAD;
         if (!instance.isUp() || !areAllReachable || isPartial(instance)) {
             return;
@@ -386,8 +386,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         // disconnected, its values are back when it reconnects."
         boolean isOwnerGone =
                 !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
-        // "The clock of a node without other members jumps forward. The node assumes that this time has passed, so
-        // values expire."
+        // "A node without other members trusts its own clock, so after a jump forward its values expire".
         long earliest = write.at + write.lifetime - EXPIRY_TOLERANCE - Math.max(world.clockJumpsAlone, journalError());
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
                 || (write.lifetime > 0 && world.now() >= earliest);
@@ -408,8 +407,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     }
 
     /**
-     * Returns by how much a restart may shift the end of a lifetime. "The node ages stored values by its own clock, so
-     * their lifetimes end earlier or later by as much."
+     * Returns by how much a restart may shift the end of a lifetime.
      */
     private long journalError() {
         return plan.has(Feature.DURABLE) ? world.clockJumps : 0;
@@ -417,14 +415,13 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     /** Whether the members may have forgotten that this write has deleted or replaced a value. */
     final boolean mayBeForgotten(Write write) {
-        // "After a longer absence, a node may bring back a value that it alone still holds."
         // maxTombstones: "Beyond it the oldest are forgotten, on other nodes as well."
         return world.hadAbsence(retention(), write.at)
                 || (plan.has(Feature.FEW_TOMBSTONES)
                         && writes.stream().filter(this::mayLeaveTombstone).count() > FEW_TOMBSTONES);
     }
 
-    /** Deletes are remembered for "tombstoneTtl, and at least 16 intervals of the mode", unless that is switched. */
+    /** "How long deletes are remembered; at least 16 intervals", unless the mode is switched. */
     private long retention() {
         Mode mode = plan.slowMode().orElse(Mode.sync());
         return Math.max(
@@ -469,7 +466,7 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
 
     private void forgetDisplacedWrites(Instance member) {
         if (!hasRoom(member)) {
-            // "If a failed owner returns, its values return as far as there is room."
+            // "Its values are back when it reconnects, as far as the others have room."
             writes.stream()
                     .filter(owned -> owned.isOwned && mayHaveEnded(member, owned))
                     .flatMap(owned -> writes.stream()

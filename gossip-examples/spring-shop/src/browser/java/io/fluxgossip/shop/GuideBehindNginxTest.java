@@ -9,6 +9,8 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.Guide;
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the presence and chat pages of the guide in a browser, behind the guide's nginx. {@code -Dgossip.browser=} and
+ * Runs the presence and chat recipes in a browser, behind the nginx of the examples. {@code -Dgossip.browser=} and
  * {@code -Dgossip.nginx=} name the programs.
  */
 @Tag("long")
@@ -90,7 +92,7 @@ class GuideBehindNginxTest {
         try (GuideDeployment shop = new GuideDeployment(folder);
                 Playwright playwright = Playwright.create(
                         new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
-            shop.compile(GuideDeployment.blocksOf("shop", "java").stream()
+            shop.compile(Manual.blocks(Guide.CURRENT.example("shop"), "java").stream()
                     .map(source -> source.replace("@RestController", "@RestController " + CROSS_ORIGIN))
                     .toList());
             shop.start(0);
@@ -171,10 +173,8 @@ class GuideBehindNginxTest {
     }
 
     private void openTabs(BrowserContext browser, GuideDeployment shop) throws IOException {
-        String presence = GuideDeployment.blocksOf("presence", "js").get(0);
-        String chat = GuideDeployment.blocksOf("chat", "js")
-                .get(0)
-                .replaceAll("ws://localhost:808[01]", "wss://" + shop.address());
+        String presence = Manual.example("recipes/presence.js");
+        String chat = Manual.example("recipes/chat.js").replaceAll("ws://localhost:808[01]", "wss://" + shop.address());
         for (int number = 1; number <= VISITORS; number++) {
             visitors.put("user-" + number, open(browser, shop, presence.replace("user-3", "user-" + number)));
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
 import io.fluxgossip.fixtures.FreePorts;
+import io.fluxgossip.fixtures.Guide;
+import io.fluxgossip.fixtures.Manual;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Two instances of the guide's shop and its nginx, made from the pages. Only the ports are replaced. */
+/** Two instances of the manual's shop and its nginx, made from the pages and the example files. Only the ports are replaced. */
 final class GuideDeployment implements AutoCloseable {
 
     private static final String PASSWORD = "for-this-test";
@@ -48,23 +50,16 @@ final class GuideDeployment implements AutoCloseable {
         this.folder = folder;
         Stream.of("7400", "7401", "8080", "8081", "8443")
                 .forEach(port -> ports.put(port, String.valueOf(FreePorts.next())));
+        String shop = Guide.CURRENT.example("shop");
         Files.writeString(
                 folder.resolve("application.yaml"),
-                withOwnPorts(blocksOf("shop", "yaml").get(0)));
-        Files.write(folder.resolve("application.properties"), blocksOf("production", "properties"));
-        List<String> sources = new ArrayList<>();
-        for (String page : List.of("shop", "presence", "chat", "production")) {
-            sources.addAll(blocksOf(page, "java"));
+                withOwnPorts(Manual.blocks(shop, "yaml").get(0)));
+        Files.write(folder.resolve("application.properties"), Manual.blocks(Manual.page("production"), "properties"));
+        List<String> sources = new ArrayList<>(Manual.blocks(shop, "java"));
+        for (String recipe : List.of("Presence", "Chat", "ReadinessFilter")) {
+            sources.add(Manual.example("recipes/" + recipe + ".java"));
         }
         compile(sources);
-    }
-
-    static List<String> blocksOf(String page, String language) throws IOException {
-        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../../docs/guide/" + page + ".md")))
-                .results()
-                .map(block -> block.group(1))
-                .toList();
     }
 
     String withOwnPorts(String text) {
@@ -144,7 +139,7 @@ final class GuideDeployment implements AutoCloseable {
 
     void startNginx(Path program) throws IOException, GeneralSecurityException {
         writeCertificate();
-        String block = blocksOf("production", NGINX).get(0).replace("listen ", "listen 127.0.0.1:");
+        String block = Manual.example("platforms/nginx.conf").replace("listen ", "listen 127.0.0.1:");
         Files.writeString(folder.resolve("nginx.conf"), """
                 daemon off; master_process off; pid nginx.pid; events {}
                 http {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,32 +32,34 @@ class GuideOutsideKubernetesTest {
 
     /** Matches the name and the value of a variable in YAML, JSON and a unit file. */
     private static final Pattern VARIABLE =
-            Pattern.compile("((?:SPRING|FLUXGOSSIP|JAVA)_\\w+)(?:: |\", \"value\": \"|=)([^\"\n]+)");
+            Pattern.compile("((?:SPRING|FLUXGOSSIP|JAVA)_\\w+)(?:: |\", \"value\": \"|, value: \"|=)([^\"\n]+)");
 
-    private static String block(String language) throws IOException {
-        return GuideDeployment.blocksOf("outside-kubernetes", language).get(0);
-    }
+    private static final String UNIT = "platforms/shop.service";
+    private static final String COMPOSE = "platforms/compose.yaml";
+    private static final String STATEFUL_SET = "kubernetes/statefulset.yaml";
+    private static final String SEED_FILE = "recipes/SeedsFromFile.java";
 
     @ParameterizedTest
     @CsvSource({
-        "yaml, shop-gossip, shop-gossip",
-        "json, shop.internal, shop.internal",
-        "ini, shop-1.internal, shop-2.internal",
-        "java, listed-1, listed-2"
+        COMPOSE + ", shop-gossip, shop-gossip",
+        STATEFUL_SET + ", shop-gossip, shop-gossip",
+        "platforms/ecs-task.json, shop.internal, shop.internal",
+        UNIT + ", shop-1.internal, shop-2.internal",
+        SEED_FILE + ", listed-1, listed-2"
     })
-    void instancesMeetAndKeepTheStateWhenOneStops(String language, String first, String second, @TempDir Path folder)
+    void instancesMeetAndKeepTheStateWhenOneStops(String example, String first, String second, @TempDir Path folder)
             throws IOException {
         try (GuideDeployment shop = new GuideDeployment(folder)) {
-            String profile = GuideDeployment.blocksOf("production", "yaml").get(0);
+            String profile = Manual.blocks(Manual.page("production"), "yaml").get(0);
             Files.writeString(folder.resolve("application-production.yaml"), shop.withOwnPorts(profile));
             Files.write(folder.resolve("hosts"), List.of("127.0.0.1 " + first, "127.0.0.2 " + second));
-            if (language.equals("java")) {
+            if (example.equals(SEED_FILE)) {
                 String seeds = "\uFEFF127.0.0.1:7400 \r\n\n# A comment\nno-port\n\t127.0.0.2:7400 # the second";
                 Files.writeString(folder.resolve("shop.seeds"), shop.withOwnPorts(seeds));
-                shop.compile(List.of(block(language).replace("/etc/", "")));
+                shop.compile(List.of(Manual.example(example).replace("/etc/", "")));
             }
-            shop.launch(0, environment(language, "shop-1"), "--fluxgossip.bind=127.0.0.1:7400");
-            shop.launch(1, environment(language, "shop-2"), "--fluxgossip.bind=127.0.0.2:7400");
+            shop.launch(0, environment(example, "shop-1"), "--fluxgossip.bind=127.0.0.1:7400");
+            shop.launch(1, environment(example, "shop-2"), "--fluxgossip.bind=127.0.0.2:7400");
             shop.awaitStatus("http://127.0.0.1:8080/actuator/health/readiness", 200);
             shop.awaitStatus("http://127.0.0.1:8081/actuator/health/readiness", 200);
 
@@ -64,14 +67,13 @@ class GuideOutsideKubernetesTest {
             shop.terminate(0);
 
             assertThat(shop.shell("curl -s 127.0.0.1:8081/articles")).contains("tea");
-            if (language.equals("java")) {
+            if (example.equals(SEED_FILE)) {
                 assertThat(shop.logs().lines().filter(line -> line.contains("skipping")))
                         .isNotEmpty()
                         .allMatch(line -> line.contains("'no-port'"));
                 assertThat(shop.logs()).doesNotContain("\uFEFF");
             }
-            if (language.equals("ini")) {
-                assertThat(block(language)).contains("\nStateDirectory=shop\n").doesNotContain("STORAGE");
+            if (example.equals(UNIT) || example.equals(STATEFUL_SET)) {
                 assertThat(folder.resolve("state/shop")).isNotEmptyDirectory();
             }
         }
@@ -81,7 +83,7 @@ class GuideOutsideKubernetesTest {
     void seedFileInUtf16IsRefusedForItsEncoding(@TempDir Path folder) throws IOException {
         try (GuideDeployment shop = new GuideDeployment(folder)) {
             Files.writeString(folder.resolve("shop.seeds"), "127.0.0.1:7400\r\n", StandardCharsets.UTF_16);
-            shop.compile(List.of(block("java").replace("/etc/", "")));
+            shop.compile(List.of(Manual.example(SEED_FILE).replace("/etc/", "")));
 
             shop.launch(0, Map.of(), "--fluxgossip.bind=127.0.0.1:7400");
 
@@ -93,39 +95,29 @@ class GuideOutsideKubernetesTest {
         }
     }
 
-    /** The unit lacks this line, since it needs a dependency that the shop does not have. */
-    private static String lineForDurableTopics() throws IOException {
-        return Pattern.compile("`(Environment=FLUXGOSSIP_STORAGE=[^`]+)`")
-                .matcher(Files.readString(Path.of("../../docs/guide/outside-kubernetes.md")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
-    }
-
-    private static Map<String, String> environment(String language, String host) throws IOException {
+    /** Includes the unit's line for durable topics, which is a comment. A relative path stands for the volume. */
+    private static Map<String, String> environment(String example, String host) throws IOException {
         Map<String, String> variables = new HashMap<>(
                 Map.of("HOSTNAME", host, "GOSSIP_KEY", KEY, "JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=hosts"));
-        VARIABLE.matcher(
-                        language.equals("ini")
-                                ? block(language) + lineForDurableTopics()
-                                : block(language.equals("java") ? "yaml" : language))
-                .results()
-                .forEach(variable -> variables.put(
-                        variable.group(1), variable.group(2).replace("%H", host).replace("%S", "state")));
+        String settings = Manual.example(example.equals(SEED_FILE) ? COMPOSE : example)
+                .replaceAll("(?m)^# .*", "")
+                .replace("%H", host)
+                .replaceAll("%S|/var/lib", "state");
+        VARIABLE.matcher(settings).results().forEach(variable -> variables.put(variable.group(1), variable.group(2)));
         return variables;
     }
 
     @ParameterizedTest
     @CsvSource({
-        "yaml, compose.yaml, docker-compose, config -q",
-        "ini, shop.service, systemd-analyze, verify ./shop.service"
+        COMPOSE + ", compose.yaml, docker-compose, config -q",
+        UNIT + ", shop.service, systemd-analyze, verify ./shop.service"
     })
     void toolOfThePlatformAcceptsItsFile(
-            String language, String file, String tool, String arguments, @TempDir Path folder) throws IOException {
+            String example, String file, String tool, String arguments, @TempDir Path folder) throws IOException {
         try (GuideDeployment shop = new GuideDeployment(folder)) {
             assumeFalse(shop.shell("command -v " + tool + " || true").isEmpty(), "there is no " + tool);
-            Files.writeString(folder.resolve(file), block(language).replace("/usr/bin/java", ChildJvm.JAVA.toString()));
+            Files.writeString(
+                    folder.resolve(file), Manual.example(example).replace("/usr/bin/java", ChildJvm.JAVA.toString()));
 
             assertThat(shop.shell("GOSSIP_KEY=any " + tool + " " + arguments)).doesNotContain(file);
         }

@@ -2,6 +2,8 @@ package io.fluxgossip.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Guide;
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,14 +58,16 @@ class GuideRateLimitTest {
     }
 
     private static String filter() throws IOException {
-        return GuideDeployment.blocksOf("rate-limit", "java").get(0).replace("ofMinutes(1)", "ofDays(36_500)");
+        return Manual.example("recipes/RateLimitFilter.java").replace("ofMinutes(1)", "ofDays(36_500)");
     }
 
     @Test
     void clientGetsItsLimitAcrossInstancesAndWithParallelRequests(@TempDir Path folder) throws IOException {
 
-        List<String> session =
-                GuideDeployment.blocksOf("rate-limit", "console").get(0).lines().toList();
+        List<String> session = Manual.blocks(Guide.CURRENT.example("rate-limit"), "console")
+                .get(0)
+                .lines()
+                .toList();
         try (GuideDeployment shop = new GuideDeployment(folder)) {
             shop.compile(List.of(example(), filter()));
             shop.start(0);

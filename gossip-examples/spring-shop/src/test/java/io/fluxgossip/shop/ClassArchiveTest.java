@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ClassArchiveTest {
 
     private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(4);
-    private static final Path PAGE = Path.of("../../docs/guide/production.md");
 
     private final Path folder;
 
@@ -30,24 +30,19 @@ class ClassArchiveTest {
         this.folder = folder;
     }
 
-    private static String firstBlock(String language) throws IOException {
-        return Files.readString(PAGE).split("```" + language + "\n", -1)[1].split("```", -1)[0];
-    }
-
     @Test
-    void imageOfTheShopIsBuiltAsThePageSays() throws IOException {
-        assertThat(firstBlock("xml")).contains("<BP_JVM_AOTCACHE_ENABLED>true<");
-        assertThat(Path.of("pom.xml")).content().containsIgnoringWhitespaces(firstBlock("xml"));
+    void imageOfTheShopHasAClassArchive() {
+        assertThat(Path.of("pom.xml")).content().contains("<BP_JVM_AOTCACHE_ENABLED>true<");
     }
 
     private static String trainingOptions() throws IOException {
-        return firstBlock("xml").split("</?TRAINING_RUN_JAVA_TOOL_OPTIONS>", -1)[1];
+        return Files.readString(Path.of("pom.xml")).split("</?TRAINING_RUN_JAVA_TOOL_OPTIONS>", -1)[1];
     }
 
     @Test
     void manifestsHaveTheOptionsOfTheTrainingAndAMemoryLimit() throws IOException {
         assertThat(trainingOptions()).contains("--enable-native-access=ALL-UNNAMED");
-        for (Path manifest : List.of(PAGE, Path.of("../kubernetes/shop.yaml"))) {
+        for (Path manifest : List.of(Path.of("../kubernetes/shop.yaml"), Path.of("../kubernetes/statefulset.yaml"))) {
             assertThat(manifest)
                     .content()
                     .containsPattern("JAVA_TOOL_OPTIONS,?\\s+value: \"?" + Pattern.quote(trainingOptions()) + "[\"\n]")
@@ -58,7 +53,9 @@ class ClassArchiveTest {
     @Test
     @Tag("long")
     void trainingStaysOffTheNetworkAndTwoInstancesShareAFlagWithItsArchive() throws IOException {
-        Files.writeString(folder.resolve("production.yaml"), firstBlock("yaml"));
+        Files.writeString(
+                folder.resolve("production.yaml"),
+                Manual.blocks(Manual.page("production"), "yaml").get(0));
         Path jar = Files.copy(Path.of("target/spring-shop.jar"), folder.resolve("shop.jar"));
         succeed(java("-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "shop"));
 

@@ -18,14 +18,13 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the table on two instances in docs/reference/deployment.md, with real processes and the settings of
- * docs/guide/production.md.
+ * Checks the table on two instances in docs/production.md, with real processes and the settings of that page.
  */
 class TwoInstancesTest {
 
     private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(2);
 
-    private static final Path PAGE = Path.of("../../docs/guide/production.md");
+    private static final Path PAGE = Path.of("../../docs/production.md");
     private static final int READY = 200;
     private static final int NOT_READY = 503;
 
@@ -63,7 +62,7 @@ class TwoInstancesTest {
     void theImportOfThePageIsThatOfTheShop() throws IOException {
         assertThat(Path.of("src/main/java/io/fluxgossip/shop/Catalog.java"))
                 .content()
-                .containsIgnoringWhitespaces(Files.readString(Path.of("../../docs/reference/singletons.md"))
+                .containsIgnoringWhitespaces(Files.readString(Path.of("../../docs/singletons.md"))
                         .split("## Wait for the first import", -1)[1]
                         .split("```java\n", -1)[1]
                         .split("```", -1)[0]);

@@ -10,6 +10,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Manual;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.rsocket.RSocketGossip;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Runs the commands of the guide's page on backups, in their order, against a cluster of two nodes. */
+/** Runs the commands of the manual's section on backups, in their order, against a cluster of two nodes. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the page with sh")
 class BackupPageTest {
@@ -129,7 +130,7 @@ class BackupPageTest {
 
     private static List<MatchResult> stepsOfThePage() throws IOException {
         return Pattern.compile("```console\n\\$ (.*)\n([^`]*)```")
-                .matcher(Files.readString(Path.of("../docs/guide/backup.md")))
+                .matcher(Manual.section("durability", "Back up and restore"))
                 .results()
                 .toList();
     }

@@ -117,7 +117,7 @@ class KubernetesRecipeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kubernetes/shop.yaml", "../docs/guide/production.md"})
+    @ValueSource(strings = {"kubernetes/shop.yaml", "kubernetes/statefulset.yaml"})
     void manifestHasWhatTheRestrictedPolicyRequires(Path manifest) {
         assertThat(manifest)
                 .content()
@@ -129,9 +129,9 @@ class KubernetesRecipeTest {
     }
 
     /** Both limits are numbers and no percentages, so they hold for any number of replicas, such as eight. */
-    @ParameterizedTest
-    @ValueSource(strings = {"kubernetes/shop.yaml", "../docs/guide/production.md"})
-    void rolloutAndDrainStartFewerPodsAtOnceThanRun(String manifest) throws IOException {
+    @Test
+    void rolloutAndDrainStartFewerPodsAtOnceThanRun() throws IOException {
+        String manifest = "kubernetes/shop.yaml";
         int replicas = Integer.parseInt(found("replicas: (\\d+)", manifest));
 
         assertThat(Integer.parseInt(found("rollingUpdate: \\{maxUnavailable: 0, maxSurge: (\\d+)}", manifest)))
@@ -141,9 +141,22 @@ class KubernetesRecipeTest {
     }
 
     @Test
+    void podsOfTheStatefulSetStartTogetherAndStoreOnTheirVolumes() throws IOException {
+        String manifest = "kubernetes/statefulset.yaml";
+        String service = found("serviceName: (\\S+)", manifest);
+
+        assertThat(Path.of(manifest))
+                .content()
+                .contains("podManagementPolicy: Parallel", "publishNotReadyAddresses: true")
+                .contains("kind: Service\nmetadata: {name: " + service + "}")
+                .contains("mountPath: " + found("FLUXGOSSIP_STORAGE, value: \"(.*)\"", manifest) + "}");
+        assertThat(found("seeds-dns: ([\\w-]+):", "../docs/production.md")).isEqualTo(service);
+    }
+
+    @Test
     void rolloutOnEcsStartsFewerTasksAtOnceThanRun() throws IOException {
         int tasks = 2;
-        int percent = Integer.parseInt(found("`maximumPercent` to (\\d+)", "../docs/guide/outside-kubernetes.md"));
+        int percent = Integer.parseInt(found("`maximumPercent` to (\\d+)", "../docs/production.md"));
 
         assertThat(tasks * percent / 100 - tasks).isBetween(1, tasks - 1);
     }

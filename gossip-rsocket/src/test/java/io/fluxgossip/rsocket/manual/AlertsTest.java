@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** The alerting rules are complete, fire in their incidents, and are silent otherwise. */
 class AlertsTest {
 
-    static final Path RULES = Path.of("../docs/reference/alerts.yml");
+    static final Path RULES = Path.of("../gossip-examples/monitoring/alerts.yml");
     private static final Path INCIDENTS = Path.of("src/test/resources/alerts-test.yml");
 
     @Test
     void eachAlertHasAWaitingTimeASummaryASectionAndAnIncident() throws IOException {
-        String troubleshooting = Files.readString(RULES.resolveSibling("troubleshooting.md"));
-        String guide = Files.readString(RULES.resolveSibling("meters.md"));
+        String troubleshooting = Manual.page("troubleshooting");
+        String guide = Manual.section("troubleshooting", "Alerts");
         String incidents = Files.readString(INCIDENTS);
 
         assertThat(Stream.of(Files.readString(RULES).split("- alert: ", -1)).skip(1))

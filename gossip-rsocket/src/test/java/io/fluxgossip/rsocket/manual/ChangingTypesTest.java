@@ -121,12 +121,18 @@ class ChangingTypesTest {
                         .next()
                         .flatMapIterable(state -> state.entries().keySet())
                         .filter(id -> needsRewrite(articles.entry(id)))
-                        .concatMap(id -> articles.update(id, article -> article), 0)
+                        .concatMap(id -> articles.update(id, article -> copyOf(article)), 0)
                         .then(articles.converged(Ack.holders()).next())
                         .doOnNext(state -> System.out.println("all articles are rewritten")))
                 .subscribe();
         // docs end
         return bothNames(node);
+    }
+
+    private static @Nullable Article copyOf(@Nullable Article article) {
+        // docs begin
+        return article == null ? null : new Article(article.name(), article.title());
+        // docs end
     }
 
     private static boolean needsRewrite(@Nullable Entry entry) {

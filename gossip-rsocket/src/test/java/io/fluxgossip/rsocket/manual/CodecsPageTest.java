@@ -156,9 +156,7 @@ class CodecsPageTest extends PageExamples {
         Codec<Quote> codec = deflating();
 
         assertThat(quotes).allMatch(quote -> codec.decode(codec.encode(quote)).equals(quote));
-        assertThat(Files.readString(Path.of("../docs/reference/codecs.md"))
-                        .lines()
-                        .filter(line -> line.contains("shrink from")))
+        assertThat(Files.readString(Path.of("../docs/codecs.md")).lines().filter(line -> line.contains("shrink from")))
                 .singleElement()
                 .asString()
                 .contains("from " + meanBytes.applyAsLong(Codec.json(Quote.class)) + " B to "
@@ -316,9 +314,7 @@ class CodecsPageTest extends PageExamples {
                             () -> ReflectionUtils.getDeclaredMethods(withoutJackson.loadClass(Codec.class.getName())))
                     .hasStackTraceContaining("NoClassDefFoundError: tools/jackson/");
         }
-        assertThat(Path.of("../docs/reference/troubleshooting.md"))
-                .content()
-                .contains("NoClassDefFoundError: tools/jackson/");
+        assertThat(Path.of("../docs/troubleshooting.md")).content().contains("NoClassDefFoundError: tools/jackson/");
     }
 
     @Test

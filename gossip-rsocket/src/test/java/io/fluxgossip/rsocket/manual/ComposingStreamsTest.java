@@ -26,7 +26,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Runs the applications of docs/reference/views.md. {@link DocsTest} checks that the page shows this code. */
+/** Runs the applications of docs/streams.md. {@link DocsTest} checks that the page shows this code. */
 class ComposingStreamsTest {
 
     private record User(String room) {}

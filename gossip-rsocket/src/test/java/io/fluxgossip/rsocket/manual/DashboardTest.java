@@ -41,7 +41,7 @@ class DashboardTest {
                     node.topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()).durable());
             topic.put("k", "v").block(Cluster.LIMIT);
             topic.staleAfter(Cluster.LIMIT, Ack.holders()).blockFirst(Cluster.LIMIT);
-            String dashboard = Files.readString(Path.of("../docs/reference/grafana.json"));
+            String dashboard = Files.readString(Path.of("../gossip-examples/monitoring/grafana.json"));
             assertThat(names(registry.scrape())).containsAll(names(dashboard));
             assertThat(names(dashboard)).hasSizeGreaterThan(12).containsAll(names(Files.readString(AlertsTest.RULES)));
             assertThat(registry.scrape()).contains("state=\"UP\"} 1.0", "scope=\"heap\"", "scope=\"topic\"");

@@ -34,7 +34,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Runs the examples of docs/reference/events.md on two nodes that have just started. */
+/** Runs the examples of docs/events.md on two nodes that have just started. */
 @Tag("slow")
 class EventsPageTest {
     private record Order(String item, int amount) {}

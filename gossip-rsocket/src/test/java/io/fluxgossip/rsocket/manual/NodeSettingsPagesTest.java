@@ -80,9 +80,7 @@ class NodeSettingsPagesTest {
     }
 
     private static RSocketGossip withTwoSeeds() {
-        // docs begin
         RSocketGossip settings = RSocketGossip.cluster("shop").seeds(Seeds.fixed("shop-0:7400", "shop-1:7400"));
-        // docs end
         return settings;
     }
 
@@ -174,19 +172,15 @@ class NodeSettingsPagesTest {
         Seeds seeds = Seeds.fixed(first.address());
         String host = "127.0.0.1";
         int port = 0;
-        // docs begin
         GossipNode node = RSocketGossip.cluster("shop")
                 .bind(host, port)
                 .secret(keys)
                 .seeds(seeds)
                 .startNow(ofSeconds(10));
-        // docs end
         started.add(node);
         node.topic(FLAGS).put("search", "on").block(LIMIT);
 
-        // docs begin
         node.leave().block();
-        // docs end
 
         assertThat(first.topic(FLAGS).get("search")).isEqualTo("on");
     }
@@ -199,9 +193,7 @@ class NodeSettingsPagesTest {
         // docs end
         assertThat(registry.getMeters()).isNotEmpty();
 
-        // docs begin
         node.close();
-        // docs end
 
         assertThat(node.isDisposed()).isTrue();
     }
@@ -230,9 +222,7 @@ class NodeSettingsPagesTest {
 
     @Test
     void changeIsWrittenWithItsKind() {
-        // docs begin
         JsonMapper mapper = JsonMapper.builder().addModule(new EventsModule()).build();
-        // docs end
 
         assertThat(mapper.writeValueAsString(startFirst().topic(FLAGS).changes().blockFirst(LIMIT)))
                 .contains("\"kind\":\"put\"");
@@ -240,7 +230,7 @@ class NodeSettingsPagesTest {
 
     @Test
     void normalStartLogsTheLinesOfThePage() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/troubleshooting.md"));
+        String page = Files.readString(Path.of("../docs/troubleshooting.md"));
         UnaryOperator<String> withoutNumbers = line -> line.replaceAll("\\d{2,}|\\d+(?= (keys|ms))", "0");
         Address seed = startFirst().address();
         try (LogLines log = LogLines.ofAllLevels()) {

@@ -50,11 +50,9 @@ class PitfallsTest extends PageExamples {
         copies.get(1).putAll(Map.of("sale", "on", "chat", "on")).block();
         pass(ofMillis(5));
 
-        // docs begin
         Flux<Version> sweep = Flux.fromIterable(flags.snapshot().keySet())
                 .filter(flag -> "beta".equals(flags.get(flag)))
                 .concatMap(flag -> flags.update(flag, value -> "beta".equals(value) ? "on" : value), 0);
-        // docs end
         sweep.then(flags.update("chat", value -> value)).block();
         cluster.runUntilConverged();
 

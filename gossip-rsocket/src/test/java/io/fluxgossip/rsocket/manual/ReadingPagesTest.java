@@ -88,10 +88,8 @@ class ReadingPagesTest extends PageExamples {
         // docs end
         pass(ofSeconds(1));
 
-        // docs begin
         flags.put("checkout", "preparing").subscribe();
         flags.put("checkout", "on").subscribe();
-        // docs end
         pass(ofSeconds(20));
 
         assertThat(applied).containsExactly("on");
@@ -141,9 +139,7 @@ class ReadingPagesTest extends PageExamples {
     @Test
     void convergedStatesFollowAWrite() {
         Topic<String, String> routes = texts("routes").get(0);
-        // docs begin
         routes.converged(Ack.holders()).subscribe(state -> apply(state.entries()));
-        // docs end
         // docs begin
         Mono<Snapshot<String, String>> everywhere = routes.putAll(Map.of("eu", "10.0.0.7"))
                 .then(routes.converged(Ack.holders()).next());
@@ -153,10 +149,8 @@ class ReadingPagesTest extends PageExamples {
                 .matches(state -> state.entries().containsKey("eu"));
         assertThat(applied).endsWith(Map.of("eu", "10.0.0.7"));
 
-        // docs begin
         Flux<Snapshot<String, String>> alsoAlone =
                 routes.converged(Ack.holders().orAlone());
-        // docs end
         cluster.partition("n1");
         pass(ofMinutes(1));
         assertThat(elementsOf(alsoAlone)).hasSize(1);
@@ -206,12 +200,8 @@ class ReadingPagesTest extends PageExamples {
     @Test
     void minorityIsStale() {
         Topic<String, String> flags = texts("flags").get(0);
-        // docs begin
         Flux<Boolean> stale = flags.staleAfter(ofSeconds(30), Ack.holders());
-        // docs end
-        // docs begin
         Flux<Boolean> inMinority = flags.staleAfter(ofSeconds(30), Ack.of(3));
-        // docs end
         List<Boolean> byHolders = elementsOf(stale);
         List<Boolean> byQuorum = elementsOf(inMinority);
 
@@ -226,11 +216,9 @@ class ReadingPagesTest extends PageExamples {
     void singletonRunsHere() {
         Topic<String, String> prices = texts("prices").get(0);
         Flux<Map<String, String>> tables = Flux.just(Map.of("tea", "250")).concatWith(Flux.never());
-        // docs begin
         node.singleton("prices")
                 .run(stop -> prices.mirrorMaps(tables.takeUntilOther(stop)))
                 .subscribe();
-        // docs end
         // docs begin
         Singleton slowToStop = node.singleton("report").stopWithin(ofSeconds(20));
         // docs end
@@ -319,9 +307,7 @@ class ReadingPagesTest extends PageExamples {
         cluster.runUntil(() -> !applied.isEmpty());
         assertThat(articles.get("tea")).isEqualTo("green");
 
-        // docs begin
         Mono<Void> left = node.leave(ofSeconds(30));
-        // docs end
         cluster.runUntil(left.toFuture()::isDone);
         assertThat(node.isDisposed()).isTrue();
     }

@@ -40,17 +40,17 @@ class ReadmeTest {
     }
 
     @Test
-    void linesForMavenAndGradleAreThoseOfTheGuide() {
-        assertThat(Path.of("../docs/guide/installing.md"))
+    void linesForMavenAndGradleAreThoseOfTheTutorial() {
+        assertThat(Path.of("../docs/tutorial.md"))
                 .content()
                 .contains(blocks("xml").get(0), blocks("kotlin").get(0));
     }
 
     @Test
     void figuresOfSpeedAreThoseOfTheBenchmarks() throws IOException {
-        String measured = Files.readString(Path.of("../docs/reference/benchmarks.md"))
+        String measured = Files.readString(Path.of("../benchmarks/results/benchmarks.md"))
                 .split("## A cluster of (16|64) writers", -1)[1];
-        List<String> systems = List.of("flux", "serf", "scalecube", "pekko", "jgroups");
+        List<String> systems = List.of("flux", "serf", "scalecube", "pekko");
         List<String[]> rows = readme.substring(readme.indexOf("## Speed"), readme.indexOf("## Modules"))
                 .lines()
                 .filter(line -> line.startsWith("| "))

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the table of docs/reference/settings.md against the code. {@code GuideExampleTest} checks its Spring
+ * Holds the table of docs/settings.md against the code. {@code GuideExampleTest} checks its Spring
  * properties.
  */
 class SettingsPageTest {
@@ -40,7 +40,7 @@ class SettingsPageTest {
     private static final TopicSpec<String, String> SPEC = TopicSpec.of("topic", Codec.utf8(), Codec.utf8());
 
     private static List<String> row(String call) throws IOException {
-        String line = Files.readAllLines(Path.of("../docs/reference/settings.md")).stream()
+        String line = Files.readAllLines(Path.of("../docs/settings.md")).stream()
                 .filter(each -> each.startsWith("| `" + call + "` |"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("there is no row for " + call));
@@ -56,7 +56,7 @@ class SettingsPageTest {
 
     @Test
     void eachSettingIsListed() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/settings.md"));
+        String page = Files.readString(Path.of("../docs/settings.md"));
 
         assertThat(Stream.of(
                                 NodeSpec.class,

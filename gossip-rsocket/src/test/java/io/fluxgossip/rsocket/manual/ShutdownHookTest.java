@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Runs the shutdown hook of docs/reference/deployment.md in another process. */
+/** Runs the shutdown hook of docs/production.md in another process. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no SIGTERM")
 class ShutdownHookTest {

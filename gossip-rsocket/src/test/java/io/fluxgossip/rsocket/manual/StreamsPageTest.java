@@ -22,7 +22,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** Runs the copies of docs/reference/streams.md and views.md. {@link DocsTest} checks that the pages show this code. */
+/** Runs the copies of docs/streams.md. {@link DocsTest} checks that the page shows this code. */
 class StreamsPageTest extends PageExamples {
 
     private final List<Topic<String, String>> sources = texts("flags");

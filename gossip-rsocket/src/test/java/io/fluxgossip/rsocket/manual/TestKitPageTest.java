@@ -25,7 +25,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
-/** Runs the examples of docs/reference/test-kit.md. */
+/** Runs the examples of docs/testing.md. */
 @Isolated("replaces Reactor's schedulers")
 class TestKitPageTest extends PageExamples {
 

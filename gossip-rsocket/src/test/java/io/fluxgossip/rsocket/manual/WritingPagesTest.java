@@ -55,11 +55,9 @@ class WritingPagesTest extends PageExamples {
 
     @Test
     void writesAreReadAtOnce() {
-        // docs begin
         Topic<String, String> flags = node.topic(TopicSpec.of("flags", Codec.utf8(), Codec.utf8()));
         flags.put("dark-mode", "on").block();
         String now = flags.get("dark-mode");
-        // docs end
         assertThat(now).isEqualTo("on");
 
         // docs begin
@@ -137,10 +135,8 @@ class WritingPagesTest extends PageExamples {
         assertThat(elementsOf(everywhere)).hasSize(1);
         assertThat(elementsOf(twice)).hasSize(1);
 
-        // docs begin
         Mono<Held> gone =
                 flags.remove("dark-mode").flatMap(version -> flags.whenHeldBy(version, Ack.holders(), ofSeconds(2)));
-        // docs end
         assertThat(elementsOf(gone))
                 .singleElement()
                 .matches(held -> held.missing().isEmpty());
@@ -159,11 +155,9 @@ class WritingPagesTest extends PageExamples {
     void guaranteesHold() {
         List<Topic<String, String>> copies = texts("flags");
         Topic<String, String> flags = copies.get(0);
-        // docs begin
         flags.put("search", "on").block(); // This node reads "on" from here on.
         Mono<Version> held =
                 flags.put("sale", "on", Put.heldBy(Ack.holders(), ofSeconds(2))); // All holders do once this emits.
-        // docs end
 
         assertThat(flags.get("search")).isEqualTo("on");
         assertThat(elementsOf(held.map(version -> copies.get(2).containsKey("sale"))))
@@ -241,12 +235,10 @@ class WritingPagesTest extends PageExamples {
 
     @Test
     void modesAreSwitchedAndReset() {
-        // docs begin
         Topic<String, String> prices =
                 node.topic(TopicSpec.of("prices", Codec.utf8(), Codec.utf8()).mode(Mode.sync()));
         prices.modes().subscribe(mode -> log.info("prices: {}", mode));
         prices.switchTo(Mode.sync(ofMillis(100)), Scope.CLUSTER).block();
-        // docs end
         pass(ofSeconds(1));
         assertThat(prices.mode()).isEqualTo(Mode.sync(ofMillis(100)));
 
@@ -340,11 +332,9 @@ class WritingPagesTest extends PageExamples {
         elementsOf(emptied.get(0).put("title", "Tea").then(kept.get(0).put("title", "Tea")));
         try (LogLines lines = new LogLines()) {
             for (Topic<String, String> room : emptied) {
-                // docs begin
                 Mono<Void> ended = Flux.fromIterable(room.snapshot().keySet())
                         .concatMap(room::remove)
                         .then(room.leave());
-                // docs end
                 assertThat(elementsOf(ended.thenReturn("ended"))).hasSize(1);
             }
             kept.forEach(room -> elementsOf(room.leave()));

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
-/** Runs the example for Spring Boot in docs/reference/events.md on two instances that have just started. */
+/** Runs the example for Spring Boot in docs/events.md on two instances that have just started. */
 class EventsPageBeansTest {
 
     /** The beans of the page. */

@@ -8,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.Manual;
 import io.fluxgossip.rsocket.BusyLoop;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
@@ -65,8 +66,7 @@ class GuideChatTest {
 
     /** Compiles the page with half of its grace period. A test may repeat that before it starts an instance. */
     private void compile(UnaryOperator<String> change) throws IOException {
-        String code = change.apply(
-                        Files.readString(Path.of("../docs/guide/chat.md")).split("```(java)?\n", -1)[1])
+        String code = change.apply(Manual.example("recipes/Chat.java"))
                 .replace("GRACE = Duration.ofSeconds(10)", "GRACE = Duration.ofSeconds(5)");
         Path source = Files.writeString(folder.resolve("Chat.java"), code);
         ByteArrayOutputStream errors = new ByteArrayOutputStream();

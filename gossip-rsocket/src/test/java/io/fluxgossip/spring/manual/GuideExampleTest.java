@@ -8,6 +8,7 @@ import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.FreePorts;
+import io.fluxgossip.fixtures.Manual;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.spring.Applications;
 import io.fluxgossip.spring.cache.GossipCacheManager;
@@ -33,10 +34,8 @@ class GuideExampleTest {
 
     @BeforeAll
     static void readThePage() throws IOException {
-        for (String name : List.of("guide/shop", "guide/flags", "guide/caches", "reference/spring-boot")) {
-            page += Files.readString(Path.of("../docs/" + name + ".md"));
-        }
-        settings = Files.readString(Path.of("../docs/reference/settings.md"));
+        page = Manual.page("spring-boot");
+        settings = Manual.page("settings");
     }
 
     private static List<String> found(String pattern, String text) {
@@ -50,7 +49,7 @@ class GuideExampleTest {
     @Test
     void codeOnPageMatchesTestedExample() throws IOException {
         String example = Files.readString(Path.of("src/test/java/io/fluxgossip/spring/manual/GuideExample.java"));
-        assertThat(String.join(" ", found("```java\n(.*?)```", page)))
+        assertThat(Manual.example("recipes/Flags.java").replaceAll("\\s+", " "))
                 .contains(found("// docs begin\n(.*?)// docs end", example));
     }
 
@@ -95,7 +94,7 @@ class GuideExampleTest {
         String[] ofYaml = yaml.replace("fluxgossip:\n", "")
                 .replace("\n  ", "\nfluxgossip.")
                 .split("\n", -1);
-        List<String> properties = found("\n(fluxgossip\\.[a-z]+: \\w+)\n", page);
+        List<String> properties = found("\n(fluxgossip\\.(?:features|caches): \\w+)\n", page);
         assertThat(properties).containsExactly("fluxgossip.features: flags", "fluxgossip.caches: true");
 
         Applications.web(GuideExample.Topics.class, GuideExample.FlagsController.class)

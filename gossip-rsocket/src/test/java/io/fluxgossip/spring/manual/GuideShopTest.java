@@ -36,23 +36,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Follows the shop through the guide. It saves the sources and settings of each page, deploys them to two processes one
+ * Follows the shop through the manual. It saves the sources and settings of each step, deploys them to two processes one
  * after the other, runs the commands, and expects their output. Only the ports and the class path are its own.
  */
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs the commands of the pages with sh")
 class GuideShopTest {
 
-    private static final List<String> PAGES = List.of(
-            "shop",
-            "presence",
-            "chat",
-            "flags",
-            "caches",
-            "discovery",
-            "testing",
-            "rename-a-field",
-            "move-to-a-new-topic");
     private static final Pattern BLOCK = Pattern.compile("```(java|yaml|console)\n(.*?)```", Pattern.DOTALL);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -87,8 +77,9 @@ class GuideShopTest {
     @ParameterizedTest
     @EnumSource
     void eachPageWorksAsItIsWritten(Guide guide) throws Exception {
-        for (String page : PAGES) {
-            for (MatchResult block : BLOCK.matcher(guide.page(page)).results().toList()) {
+        for (String page : Guide.stepsOfTheShop()) {
+            for (MatchResult block :
+                    BLOCK.matcher(guide.example(page)).results().toList()) {
                 String text = withOwnPorts(block.group(2));
                 switch (block.group(1)) {
                     case "java" -> save(text);
@@ -105,7 +96,7 @@ class GuideShopTest {
     void remainingProgramsOfReleaseCompile() throws Exception {
         for (String page : List.of("production", "outside-kubernetes", "rate-limit", "spring-mvc")) {
             for (MatchResult block :
-                    BLOCK.matcher(Guide.RELEASE.page(page)).results().toList()) {
+                    BLOCK.matcher(Guide.RELEASE.example(page)).results().toList()) {
                 if (block.group(1).equals("java")) {
                     save(block.group(2));
                 }
@@ -124,7 +115,11 @@ class GuideShopTest {
                         assertThat(classes.resolve("shop/" + name + ".class")).exists());
     }
 
+    /** Saves a source under the path in its first line. A block without one is an excerpt, which is skipped. */
     private void save(String source) throws Exception {
+        if (!source.startsWith("// src/")) {
+            return;
+        }
         Path file = project.resolve(source.substring("// ".length(), source.indexOf('\n')));
         Files.createDirectories(file.getParent());
         Files.writeString(file, source);

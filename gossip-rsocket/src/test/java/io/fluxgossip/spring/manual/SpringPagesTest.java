@@ -172,7 +172,7 @@ class SpringPagesTest {
                 Files.writeString(secret.resolve("other.crt"), other.getCertificatePathPEM()),
                 Files.writeString(secret.resolve("other.key"), other.getPrivateKeyPEM()),
                 Files.writeString(secret.resolve("ca.crt"), authority.bundle().getCertificatePEM()));
-        String properties = Files.readString(Path.of("../docs/reference/security.md"))
+        String properties = Files.readString(Path.of("../docs/security.md"))
                 .split("## In Spring Boot\n\n```properties\n", -1)[1]
                 .split("```", -1)[0];
 
