@@ -26,7 +26,7 @@ public interface JsonFormat<T> {
     /** Returns the names of the properties that are written for a class. */
     List<String> propertiesOf(Class<?> type);
 
-    /** Returns the class that Jackson cannot create, or whose subtype it cannot find, if that is why reading has failed. */
+    /** Returns the class that Jackson cannot create or find a subtype of, if that is why reading has failed. */
     Optional<Class<?>> unreadableClassOf(RuntimeException failure);
 
     /** Returns the path of properties at which Jackson has failed, without the keys of maps, which are content. */

@@ -169,8 +169,8 @@ final class UnknownProperties<T> {
     }
 
     /**
-     * Returns what an edit leaves unchanged: the property {@code id}, or else all but the numbers and flags of an object
-     * that has a text. A number counts as a text if its name ends with "id", in any case.
+     * Returns what an edit leaves unchanged: the property {@code id}, or else all but the numbers and flags of an
+     * object that has a text. A number counts as a text if its name ends with "id", in any case.
      */
     private static Object identityOf(Object element) {
         if (!(element instanceof Properties object)) {

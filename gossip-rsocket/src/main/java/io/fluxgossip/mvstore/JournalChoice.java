@@ -113,7 +113,7 @@ record JournalChoice(String cluster, String node, BooleanSupplier isClosing) {
         LOG.info("the journal {} was deleted: it had been taken over, and its node has not started since", journal);
     }
 
-    /** Returns the journals in a directory: those that were not copied first, and then the one that was written last. */
+    /** Returns the journals in a directory, the newest first. Those that were copied come after all others. */
     private static List<Path> journalsBeside(Path file) throws IOException {
         try (Stream<Path> files = Files.list(file.toAbsolutePath().getParent())) {
             return files.filter(other -> MvStorage.isJournal(other) && Files.isRegularFile(other))
