@@ -43,7 +43,8 @@ public final class RecordFuzzer {
         JournalReader reader = new JournalReader("t", SELF);
         reader.read(record.state(), Math.min(NOW, record.writtenMillis()));
         reader.read(record.state(), NOW);
-        reader.finish(NOW, Limits.DEFAULT);
+        reader.hideExpired(NOW);
+        reader.setLimits(Limits.DEFAULT);
         GossipCore core = new GossipCore(NodeConfig.of(SELF), new SplittableRandom(1));
         core.open(NOW, TopicConfig.of("t").withFsync(Fsync.eachWrite()), reader.replica());
     }
