@@ -36,9 +36,14 @@ final class InboundCatchUp extends CatchUp {
         return isDone(peer) && topic.holders().holds(peer) && state != null && state.peerState() == peerState;
     }
 
-    /** Asks peers once a second. One whose state has changed may have fetched entries, so it is compared again. */
+    /**
+     * Asks peers once a second, beginning a second after they have been compared. One whose state has changed may have
+     * fetched entries, so it is compared again.
+     */
     void askWhetherReady(List<NodeId> holders) {
-        if (wait.now() >= askReadyMillis) {
+        if (askReadyMillis == 0) {
+            askReadyMillis = wait.now() + RETRY_MILLIS;
+        } else if (wait.now() >= askReadyMillis) {
             askReadyMillis = wait.now() + RETRY_MILLIS;
             holders.forEach(holder -> transfer.compare(holder, topic));
         }
