@@ -1,5 +1,6 @@
 package io.fluxgossip.strict;
 
+import io.fluxgossip.model.NotHandedOverException;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -321,6 +322,10 @@ class EarlyWritesTest {
             node.dispose();
         }
 
+        private static void closeWithTheOnlyCopy(GossipNode alone) {
+            assertThatThrownBy(alone::close).isInstanceOf(NotHandedOverException.class);
+        }
+
         @Test
         void writesAreAppliedAtTheDeadline() {
             Topic<String, String> unchecked = node.topic(OTHER);
@@ -412,7 +417,7 @@ class EarlyWritesTest {
         void closeAppliesALargePutAllWhole(boolean isMap) {
             CompletableFuture<Void> written = putAll(entries(50_000, "v".repeat(1_000)), isMap);
 
-            node.close();
+            closeWithTheOnlyCopy(node);
 
             assertThat(written).succeedsWithin(LIMIT);
             assertThat(topic.size()).isEqualTo(50_000);
@@ -478,7 +483,7 @@ class EarlyWritesTest {
         void cancelledPutAllWritesOnlyItsFirstBatch() {
             topic.putAll(entries(5_000, "v")).subscribe().dispose();
 
-            node.close();
+            closeWithTheOnlyCopy(node);
 
             assertThat(topic.size()).isEqualTo(256);
         }
@@ -489,14 +494,14 @@ class EarlyWritesTest {
             AtomicInteger requested = new AtomicInteger();
             Flux<Map.Entry<String, String>> entries =
                     Flux.range(0, 10_000).map(i -> Map.entry("k", "%099d".formatted(requested.incrementAndGet())));
-            Topic<String, String> limited;
-            try (GossipNode small = start(spec -> spec.heapBudget(heapBudget))) {
-                limited = small.topic(TEXTS.maxKeys(maxKeys).maxBytes(maxBytes));
+            GossipNode small = start(spec -> spec.heapBudget(heapBudget));
+            Topic<String, String> limited = small.topic(TEXTS.maxKeys(maxKeys).maxBytes(maxBytes));
 
-                limited.putAll(entries).subscribe();
+            limited.putAll(entries).subscribe();
+            int requestedBeforeClosing = requested.get();
+            closeWithTheOnlyCopy(small);
 
-                assertThat(requested).hasValueBetween(1_000, 1_600);
-            }
+            assertThat(requestedBeforeClosing).isBetween(1_000, 1_600);
             assertThat(limited.get("k")).endsWith("010000");
         }
 
@@ -504,7 +509,7 @@ class EarlyWritesTest {
         void closeDoesNotWaitForASilentPublisher() {
             topic.putAll(entries(1_000, "v").concatWith(Flux.never())).subscribe();
 
-            node.close();
+            closeWithTheOnlyCopy(node);
 
             assertThat(node.onDispose().toFuture()).isDone();
             assertThat(topic.size()).isEqualTo(1_000);
@@ -622,7 +627,7 @@ class EarlyWritesTest {
             topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
             time.advanceTimeBy(ofSeconds(15));
 
-            node.close();
+            closeWithTheOnlyCopy(node);
 
             assertThat(node.onDispose().toFuture()).isDone();
         }

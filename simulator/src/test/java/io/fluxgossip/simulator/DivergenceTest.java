@@ -55,7 +55,6 @@ class DivergenceTest {
                 .withReconciliation(reconciliation)
                 .withTombstoneTtl(Duration.ofMinutes(16));
         List<SimulatedNode> nodes = simulation.startAll(List.of("a", "b", "c", "lacking"), topic);
-        nodes.forEach(node -> node.replica(TOPIC).assumeUnknownDeletes());
         long written = nodes.get(0).put(TOPIC, "deleted", "v").timestamp() + 1;
         nodes.get(0).remove(TOPIC, "deleted");
         simulation.advance(Duration.ofMinutes(18));
