@@ -24,8 +24,9 @@ class FullTopicTest {
     private final Traffic traffic = new Traffic();
     private final Simulation simulation = new Simulation(5).observe(traffic);
 
+    /** A partial topic applies its limits to received entries exactly. */
     private static TopicConfig topic(int maxKeys, Mode mode) {
-        return TopicConfig.of(TOPIC).withMode(mode).withLimits(Limits.DEFAULT.withMaxKeys(maxKeys));
+        return TopicConfig.of(TOPIC).withMode(mode).withPartial(true).withLimits(Limits.DEFAULT.withMaxKeys(maxKeys));
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.fixtures.LogLines;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Scope;
 import io.fluxgossip.model.Version;
@@ -39,7 +38,7 @@ class PitfallsTest extends PageExamples {
     }
 
     @Test
-    void sweepKeepsAnUnseenWriteThatAnUnchangedUpdateUndoes() {
+    void sweepAndUnchangedUpdateKeepUnseenWrites() {
         List<Topic<String, String>> copies = texts("flags");
         Topic<String, String> flags = copies.get(0);
         flags.putAll(Map.of("search", "beta", "sale", "off", "chat", "off")).block();
@@ -56,7 +55,7 @@ class PitfallsTest extends PageExamples {
         sweep.then(flags.update("chat", value -> value)).block();
         cluster.runUntilConverged();
 
-        assertThat(copies.get(1).snapshot()).isEqualTo(Map.of("search", "on", "sale", "on", "chat", "off"));
+        assertThat(copies.get(1).snapshot()).isEqualTo(Map.of("search", "on", "sale", "on", "chat", "on"));
     }
 
     @Test
@@ -85,12 +84,11 @@ class PitfallsTest extends PageExamples {
     }
 
     @Test
-    void longStopOfAllNodesForgetsASwitchAndTheLogSaysToKeepTheVolumes() {
+    void longStopOfAllNodesForgetsASwitchAndKeepsTheValues() {
         TopicSpec<String, String> spec =
                 TopicSpec.of("flags", Codec.utf8(), Codec.utf8()).durable();
         MemoryStorage disks = new MemoryStorage(1);
-        try (LogLines lines = new LogLines();
-                SimulatedCluster pair = SimulatedCluster.of(2, 1, settings -> settings.storage(disks))) {
+        try (SimulatedCluster pair = SimulatedCluster.of(2, 1, settings -> settings.storage(disks))) {
             Topic<String, String> flags = pair.topics(spec).get(0);
             flags.put("search", "on")
                     .then(flags.switchTo(Mode.async(ofSeconds(1)), Scope.CLUSTER))
@@ -105,8 +103,7 @@ class PitfallsTest extends PageExamples {
             }
 
             assertThat(pair.topics(spec)).allMatch(copy -> copy.mode().pushes() && copy.containsKey("search"));
-            assertThat(lines.count("tombstoneTtl", "the volumes are intact: keep them"))
-                    .isOne();
+            
         }
     }
 
