@@ -23,8 +23,8 @@ groups:
           troubleshooting: The node is not UP
 
       - alert: GossipNearlyFull
-        # Partial topics and the topic of the caches are full by design.
-        expr: flux_gossip_limit_used_ratio{scope!="partial", topic!="evicted"} > 0.8
+        # Partial topics are full by design.
+        expr: flux_gossip_limit_used_ratio{scope!="partial"} > 0.8
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -35,9 +35,9 @@ groups:
         # The second condition finds the refusals before the first scrape of a process, or between two distant scrapes.
         expr: |
           (
-            increase(flux_gossip_writes_refused_total{topic!="evicted"}[5m]) > 0
+            increase(flux_gossip_writes_refused_total[5m]) > 0
             or (
-              flux_gossip_writes_refused_total{topic!="evicted"} > 0
+              flux_gossip_writes_refused_total > 0
               unless (
                 flux_gossip_writes_refused_total == last_over_time(flux_gossip_writes_refused_total[1d] offset 5m)
                 unless on (job, instance) time() - process_start_time_seconds < 300
@@ -93,7 +93,7 @@ groups:
           unless on (job, node) (
             increase(flux_gossip_runs_refused_runs_total[3m]) >= increase(flux_gossip_refused_events_total[3m])
             and on (job, node) (
-              flux_gossip_limit_used_ratio{scope="partial"} or flux_gossip_limit_used_ratio{topic="evicted"} > 0.8
+              flux_gossip_limit_used_ratio{scope="partial"}
             )
           )
         for: 10m

@@ -295,13 +295,5 @@ tests:
         values: 0+10x20 stale
       - series: flux_gossip_runs_refused_runs_total{job="shop", node="a"}
         values: 0+10x20 stale
-      - series: flux_gossip_limit_used_ratio{job="shop", node="b", topic="evicted", scope="topic"}
-        values: 1x20 stale
-      - series: flux_gossip_writes_refused_total{job="shop", node="b", topic="evicted", limit="maxKeys"}
-        values: 0+5x20 stale
-      - series: flux_gossip_refused_events_total{job="shop", node="b"}
-        values: 0+10x20 stale
-      - series: flux_gossip_runs_refused_runs_total{job="shop", node="b"}
-        values: 0+10x20 stale
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: []}
