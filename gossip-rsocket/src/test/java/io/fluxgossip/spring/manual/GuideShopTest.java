@@ -36,7 +36,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Follows the shop through the manual. It saves the sources and settings of each step, deploys them to two processes one
+ * Follows the shop through the manual. It saves the files and settings of each step, deploys them to two processes one
  * after the other, runs the commands, and expects their output. Only the ports and the class path are its own.
  */
 @Tag("long")
