@@ -67,13 +67,14 @@ final class RandomTopic {
         minKeyLimit = Math.min(minKeyLimit, keyCount);
     }
 
-    /** Returns a new random configuration for one node. */
+    /** Returns a new random configuration for one node. It is partial, so that small limits refuse received entries. */
     TopicConfig config() {
         return TopicConfig.of(name)
                 .withMode(mode())
                 .withDissemination(dissemination())
                 .withReconciliation(reconciliation())
                 .withTombstoneTtl(tombstoneTtl)
+                .withPartial(true)
                 .withLimits(limits());
     }
 
