@@ -57,8 +57,8 @@ final class JsonObjects {
             } catch (JacksonException | IllegalArgumentException | DateTimeException wrong) {
                 String cause = wrong instanceof JacksonException json ? json.getOriginalMessage() : wrong.getMessage();
                 throw new BadArgumentException(
-                        "line " + objectLine.orElse(parser.currentLocation().getLineNr()) + " is none that " + writer
-                                + " has written: " + cause);
+                        "line " + objectLine.orElse(parser.currentLocation().getLineNr()) + " is not in the format of "
+                                + writer + ": " + cause);
             }
         }
         return values;
