@@ -72,10 +72,13 @@ class GossipPropertiesTest {
         Applications.shop()
                 .withPropertyValues("fluxgossip.name=shop-0", "fluxgossip.storage=" + directory)
                 .run(context -> assertThat(directory.resolve("shop-0.mv")).isNotEmptyFile());
-        Applications.nameless()
-                .withPropertyValues("fluxgossip.storage=" + directory)
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(directory).isDirectoryNotContaining("glob:**node-*");
+        for (int start = 0; start < 3; start++) {
+            Applications.nameless()
+                    .withPropertyValues("fluxgossip.storage=" + directory)
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+        assertThat(directory.toFile().list((parent, name) -> name.endsWith(".mv")))
+                .hasSize(2);
     }
 
     @ParameterizedTest
