@@ -113,6 +113,12 @@ public final class CheckedJson<T> {
                 isStrict ? format : format.withKotlinModule(), stored.toArray(), updated.toArray()));
     }
 
+    /** Returns whether a stored document has all values of another one; see {@link JsonTree#includes}. */
+    public boolean includes(Bytes stored, Bytes written) {
+        JsonTree trees = format.trees();
+        return JsonTree.includes(trees.read(stored.toArray()), trees.read(written.toArray()));
+    }
+
     /** Returns whether an object has a set or map whose order may differ in an equal object, and so its bytes. */
     public boolean hasOpenOrder(Object object, Bytes json) {
         return !isStrict && ObjectParts.of(object, json.size()).stream().anyMatch(ObjectParts.Part::hasOpenOrder);

@@ -5,9 +5,12 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -23,6 +26,9 @@ import tools.jackson.core.json.JsonFactory;
 public record JsonTree(TokenStreamFactory syntax) {
 
     static final JsonTree JSON = new JsonTree(new JsonFactory());
+
+    private static final List<Object> DEFAULT_VALUES =
+            List.of(JsonToken.VALUE_NULL, false, BigInteger.ZERO, new BigDecimal("0.0"));
 
     /** An object, with its properties in their order. */
     record Properties(Map<String, Object> values) {}
@@ -65,6 +71,24 @@ public record JsonTree(TokenStreamFactory syntax) {
             values.add(read(in));
         }
         return new Elements(values);
+    }
+
+    /**
+     * Returns whether a tree has all values of another one. Order and further properties do not matter, and neither
+     * does a missing property that would be null, zero or false.
+     */
+    static boolean includes(@Nullable Object tree, Object part) {
+        if (tree instanceof Properties object && part instanceof Properties wanted) {
+            return wanted.values.entrySet().stream()
+                    .allMatch(property -> includes(object.values.get(property.getKey()), property.getValue()));
+        }
+        if (tree instanceof Elements array && part instanceof Elements wanted) {
+            return array.values.size() == wanted.values.size()
+                    && (new HashSet<>(array.values).containsAll(wanted.values)
+                            || IntStream.range(0, array.values.size())
+                                    .allMatch(index -> includes(array.values.get(index), wanted.values.get(index))));
+        }
+        return tree == null ? DEFAULT_VALUES.contains(part) : tree.equals(part);
     }
 
     byte[] write(Object tree) {

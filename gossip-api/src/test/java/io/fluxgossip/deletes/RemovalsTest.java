@@ -24,6 +24,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,36 @@ class RemovalsTest {
 
         assertThat(equal).isNotEqualTo(first);
         assertThat(topic.get("k")).containsExactly(7);
+    }
+
+    record Article(
+            @Nullable String name,
+            String title,
+            List<String> tags,
+            @Nullable Integer sold) {
+        Article {
+            name = title;
+            tags = tags.stream().sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | {"name":"Tea","title":"Tea","tags":["a","b"],"sold":0}
+            false | { "tags": ["b", "a"], "title": "Tea", "name": "Tea", "unknown": 1 }
+            true  | {"title":"Tea","tags":["a","b"],"sold":0}
+            true  | {"name":"Old","title":"Tea","tags":["a","b"],"sold":0}
+            """)
+    void updateThatReturnsItsArgumentWritesOnlyAnOutdatedForm(boolean isOutdated, String stored) {
+        Version version = cluster.await(cluster.node("n1").topic(VALUES).put("k", stored));
+        Topic<String, Article> articles =
+                cluster.node("n2").topic(TopicSpec.of("values", Codec.utf8(), Codec.json(Article.class)));
+
+        Version updated = cluster.await(articles.update("k", article -> article));
+        Version repeated = cluster.await(articles.update("k", article -> article));
+
+        assertThat(!Objects.equals(updated, version)).isEqualTo(isOutdated);
+        assertThat(repeated).isEqualTo(updated);
     }
 
     // Merge functions

@@ -1,6 +1,5 @@
 package io.fluxgossip.strict;
 
-import io.fluxgossip.model.NotHandedOverException;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -23,6 +22,7 @@ import io.fluxgossip.Watch;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.NoNetwork;
 import io.fluxgossip.model.NodeClosedException;
+import io.fluxgossip.model.NotHandedOverException;
 import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.model.WriteRefusedException;

@@ -219,6 +219,16 @@ public final class EntryCodec<K, V> {
                         .equals(encode("value", codec, Objects.requireNonNull(original.get())));
     }
 
+    /**
+     * Returns whether a stored value has the form in which this version writes it. Otherwise an update writes it again
+     * even if it is unchanged, which is how an application converts its values.
+     */
+    public <T> boolean hasCurrentForm(Codec<T> codec, Bytes key, Bytes stored) {
+        Bytes written = encode("value", codec, decode("value", codec, stored, key), key);
+        return written.equals(stored)
+                || (codec instanceof Codecs.Json<?> json && json.json().includes(stored, written));
+    }
+
     /** Encodes an object with any codec; {@code role} names it in an error, such as "value" or "element". */
     public <T> Bytes encode(String role, Codec<T> codec, T object) {
         return encode(role, codec, object, null);

@@ -1,6 +1,7 @@
 package io.fluxgossip.node.topic;
 
 import io.fluxgossip.Ack;
+import io.fluxgossip.Codec;
 import io.fluxgossip.Diff;
 import io.fluxgossip.Held;
 import io.fluxgossip.Put;
@@ -171,7 +172,9 @@ public final class ValueTopic<K, V> extends KeyedTopic<K, V> implements Topic<K,
                     key, codec.encodeValue(key, newValue), codec.parts().lease(), isUnchanged));
         }
         ownership.checkUpdateOf(held);
-        if (codec.isUnchanged(codec.parts().values(), oldValue, newValue, () -> codec.decodeValue(held))) {
+        Codec<V> values = codec.parts().values();
+        if (codec.isUnchanged(values, oldValue, newValue, () -> codec.decodeValue(held))
+                && codec.hasCurrentForm(values, key, Objects.requireNonNull(held.value()))) {
             return null; // Writing it again would undo a write of another node that is on its way.
         }
         return TopicWriter.Attempt.of(

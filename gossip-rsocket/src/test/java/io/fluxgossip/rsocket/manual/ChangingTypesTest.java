@@ -10,7 +10,6 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.View;
-import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
@@ -120,8 +119,8 @@ class ChangingTypesTest {
                 .run(stop -> articles.converged(Ack.holders())
                         .next()
                         .flatMapIterable(state -> state.entries().keySet())
-                        .filter(id -> needsRewrite(articles.entry(id)))
-                        .concatMap(id -> articles.update(id, article -> copyOf(article)), 0)
+                        .filter(id -> outlivesItsWriter(articles.entry(id)))
+                        .concatMap(id -> articles.update(id, article -> article), 0)
                         .then(articles.converged(Ack.holders()).next())
                         .doOnNext(state -> System.out.println("all articles are rewritten")))
                 .subscribe();
@@ -129,16 +128,9 @@ class ChangingTypesTest {
         return bothNames(node);
     }
 
-    private static @Nullable Article copyOf(@Nullable Article article) {
+    private static boolean outlivesItsWriter(@Nullable Entry entry) {
         // docs begin
-        return article == null ? null : new Article(article.name(), article.title());
-        // docs end
-    }
-
-    private static boolean needsRewrite(@Nullable Entry entry) {
-        // docs begin
-        Bytes stored = entry == null || entry.isOwned() ? null : entry.value();
-        return stored != null && !stored.equals(JSON.encode(JSON.decode(stored)));
+        return entry != null && !entry.isOwned();
         // docs end
     }
 
@@ -213,7 +205,8 @@ class ChangingTypesTest {
             copying(cluster.node("n2"));
             cluster.advance(Duration.ofSeconds(40));
 
-            assertThat(needsRewrite(old.entry("expiring"))).isFalse();
+            Entry rewritten = Objects.requireNonNull(old.entry("expiring"));
+            assertThat(rewritten.value()).isEqualTo(JSON.encode(new Article("a", "a")));
             Topic<String, Product> products = open(cluster.node("n2"), "products", Product.class);
             assertThat(products.keys())
                     .hasSize(2)

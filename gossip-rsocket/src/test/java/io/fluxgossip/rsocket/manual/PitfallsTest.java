@@ -103,7 +103,6 @@ class PitfallsTest extends PageExamples {
             }
 
             assertThat(pair.topics(spec)).allMatch(copy -> copy.mode().pushes() && copy.containsKey("search"));
-            
         }
     }
 
