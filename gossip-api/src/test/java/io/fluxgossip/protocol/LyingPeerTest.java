@@ -51,8 +51,12 @@ class LyingPeerTest {
 
         Liar(long seed) {
             random = new SplittableRandom(seed);
-            Limits limits = new Limits(MAX_KEYS, 40, 20, 1 << 20);
-            cores = new TwoCores(TopicConfig.of(TwoCores.TOPIC).withLimits(limits), random.nextInt(1, 500));
+            // A whole topic of two members accepts three times its limit.
+            boolean isPartial = random.nextBoolean();
+            Limits limits = new Limits(isPartial ? MAX_KEYS : MAX_KEYS / 3, 40, 20, 1 << 20);
+            TopicConfig topic =
+                    TopicConfig.of(TwoCores.TOPIC).withLimits(limits).withPartial(isPartial);
+            cores = new TwoCores(topic, random.nextInt(1, 500));
             origins.add(cores.a);
             origins.add(cores.b);
             origins.add(new NodeId("x", 1));
@@ -127,7 +131,8 @@ class LyingPeerTest {
         }
 
         private DigestResponse response() {
-            return switch (random.nextInt(6)) {
+            return switch (random.nextInt(7)) {
+                case 6 -> new DigestResponse.Proof(topic(), delta(), delta());
                 case 5 -> new DigestResponse.Listed(topic(), key(), hashed(), random.nextInt());
                 case 3 -> new DigestResponse.Found(topic(), delta(), random.nextBoolean());
                 case 4 -> new DigestResponse.Sketched(topic(), key(), random.nextInt(100), symbols(), random.nextInt());
@@ -139,7 +144,8 @@ class LyingPeerTest {
 
         private DigestRequest digestRequest() {
             Fingerprint fingerprint = new Fingerprint(random.nextLong(3), random.nextInt(3));
-            return switch (random.nextInt(6)) {
+            return switch (random.nextInt(7)) {
+                case 6 -> new DigestRequest.Proof(topic(), delta(), random.nextBoolean());
                 case 0 -> new DigestRequest.Compare(topic(), fingerprint);
                 case 3 ->
                     new DigestRequest.Filter(

@@ -44,7 +44,7 @@ class ExplanationTest {
         start("holds").topic(SPEC);
         start("paused").topic(SPEC);
         start("closed");
-        start("full").topic(SPEC.maxKeys(1));
+        start("full").topic(SPEC.maxKeys(1).partial());
         Await.until("all have met", () -> first.currentMembers().size() == 4);
         Version before = topic.put("first", "v").blockOptional(Cluster.LIMIT).orElseThrow();
         Held held = topic.whenHeldBy(before, Ack.of(4), Cluster.LIMIT)

@@ -104,8 +104,8 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
             MergingTopic<String, String> merged = (MergingTopic<String, String>) topic;
             boolean isMerge = step.amount() % 5 > 2;
             replacesAll = isRemoval || !isMerge;
-            carried.addAll(isMerge ? seen : Set.of());
-            removed.removeAll(carried);
+            carried.addAll(isMerge ? mergedItems(instance, key, seen) : Set.of());
+            removed.removeAll(isMerge ? seen : Set.of());
             call = isRemoval ? merged.remove(key) : isMerge ? merged.merge(key, item) : merged.put(key, item);
         }
         if (isRemoval && removed.isEmpty()) {
@@ -130,6 +130,14 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
                 instance, key, (carried.isEmpty() ? "" : "+" + carried) + (removed.isEmpty() ? "" : "-" + removed));
         effects.put(write, effect);
         submit(write, call);
+    }
+
+    /** "With either option, merge changes only this node's own value, so each node's writes end by themselves." */
+    private List<String> mergedItems(Instance instance, String key, Set<String> seen) {
+        return seen.stream()
+                .filter(item ->
+                        !hasLeases() || carriers(key, item).stream().anyMatch(write -> write.writer.equals(instance)))
+                .toList();
     }
 
     private Effect effect(Write write) {
@@ -167,8 +175,15 @@ final class ItemChecker extends TopicChecker<ReadableTopic<String, ?>> {
         Set<String> items = itemsOf(value);
         Effect effect = effect(write);
         boolean lacksRemoved = effect.removed.stream()
-                .noneMatch(item -> items.contains(item) && effect.certainly.containsAll(carriers(write.key, item)));
-        return hasCarried(instance, items, write, new HashMap<>()) && (lacksRemoved || mayBeForgotten(write));
+                .filter(items::contains)
+                .map(item -> carriers(write.key, item))
+                .filter(effect.certainly::containsAll)
+                .allMatch(carriers -> carriers.stream().anyMatch(carrier -> mayReturn(instance, carrier, write)));
+        return hasCarried(instance, items, write, new HashMap<>()) && lacksRemoved;
+    }
+
+    private boolean mayReturn(Instance instance, Write carrier, Write removal) {
+        return mayBeForgotten(removal) && !hasHeldInTurn(instance, carrier, removal);
     }
 
     /**

@@ -124,6 +124,10 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         return write;
     }
 
+    final boolean hasLeases() {
+        return isAllOwned() || commonLifetime() > 0;
+    }
+
     private boolean isAllOwned() {
         return plan.has(Feature.OWNERS) && plan.choose("ends " + name, 3) == 0;
     }
@@ -384,8 +388,9 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
     final boolean mayHaveEnded(Instance instance, Write write) {
         // "When this node fails, leaves or restarts, the others remove the value by themselves. If it was only
         // disconnected, its values are back when it reconnects."
-        boolean isOwnerGone =
-                !write.writer.equals(instance) && !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
+        boolean isOwnerGone = write.writer.equals(instance)
+                ? instance.isLeaving
+                : !instance.hasListed(write.writer, world.now() - World.CATCH_UP);
         // "A node without other members trusts its own clock, so after a jump forward its values expire".
         long earliest = write.at + write.lifetime - EXPIRY_TOLERANCE - world.clockJumpsAlone;
         return (write.isOwned && (isOwnerGone || !write.writer.isUp()))
@@ -411,6 +416,12 @@ abstract class TopicChecker<T extends ReadableTopic<String, ?>> implements Check
         return world.hadAbsence(retention(), write.at)
                 || (plan.has(Feature.FEW_TOMBSTONES)
                         && writes.stream().filter(this::mayLeaveTombstone).count() > FEW_TOMBSTONES);
+    }
+
+    /** A node that has held a value, and then the write that ends it, never shows that value again. */
+    static boolean hasHeldInTurn(Instance instance, Write value, Write end) {
+        return value.holders.getOrDefault(instance, Long.MAX_VALUE)
+                < end.holders.getOrDefault(instance, Long.MIN_VALUE);
     }
 
     /** "How long deletes are remembered; at least 16 intervals", unless the mode is switched. */

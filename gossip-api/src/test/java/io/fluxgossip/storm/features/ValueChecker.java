@@ -147,13 +147,8 @@ final class ValueChecker extends TopicChecker<Topic<String, String>> {
         return writes.stream()
                 .filter(other -> other.key.equals(write.key) && !other.isRefused && !other.isOlderThan(write))
                 .filter(other -> other.value.isEmpty() || mayHaveEnded(instance, other))
-                .anyMatch(end -> value == null || (mayBeForgotten(end) && !hasHeldBefore(instance, value, write)));
-    }
-
-    /** A node that has held a value, and then a newer write, never shows that value again. */
-    private boolean hasHeldBefore(Instance instance, Object value, Write write) {
-        return writeOf(value.toString()).holders.getOrDefault(instance, Long.MAX_VALUE)
-                < write.holders.getOrDefault(instance, Long.MIN_VALUE);
+                .anyMatch(end -> value == null
+                        || (mayBeForgotten(end) && !hasHeldInTurn(instance, writeOf(value.toString()), write)));
     }
 
     @Override
