@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** A removal takes effect, is not undone by a write that changes nothing, and takes no room of values. */
 class RemovalsTest {
@@ -134,7 +136,39 @@ class RemovalsTest {
         assertThat(sets.contains("k", "e")).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removalBeforeReadinessLosesOnlyAgainstALaterAddition(boolean isAddedAgain) {
+        SetTopic<String, String> sets = cluster.topics(SETS).get(0);
+        cluster.await(sets.add("k", "e"));
+        SetTopic<String, String> started = cluster.add("n4").topic(SETS);
+        cluster.partition("n4");
+        Mono.delay(ofSeconds(3), cluster.scheduler())
+                .then(isAddedAgain ? sets.add("k", "e") : Mono.empty())
+                .subscribe(null, null, cluster::heal);
+
+        cluster.await(started.remove("k", "e"));
+        cluster.runUntilConverged();
+
+        assertThat(sets.contains("k", "e")).isEqualTo(isAddedAgain);
+    }
+
     // Updates
+
+    @Test
+    void updateToAConstantRenewsItsLifetime() {
+        MergingTopic<String, Boolean> alarms = cluster.topics(
+                        TopicSpec.of("alarms", Codec.utf8(), Codec.json(Boolean.class))
+                                .merging(Merges.or())
+                                .expiring(ofMinutes(1)))
+                .get(0);
+
+        for (int renewal = 0; renewal < 3; renewal++) {
+            cluster.await(alarms.update("fire", old -> true));
+            cluster.advance(ofSeconds(40));
+            assertThat(alarms.get("fire")).isTrue();
+        }
+    }
 
     @Test
     void updateThatReturnsItsArgumentUndoesNoRemoval() {
@@ -223,6 +257,21 @@ class RemovalsTest {
         cluster.advance(ofMinutes(1));
 
         assertThat(maxima.get(2).get("k")).isEqualTo(remaining);
+    }
+
+    @Test
+    void expiringMergesThatIncludeTheEarlierOnesLeaveOneEntryForEachKey() {
+        List<MergingTopic<String, String>> seen =
+                cluster.topics(MAXIMA.expiring(ofMinutes(10)).maxKeys(25));
+
+        for (int node = 0; node < seen.size(); node++) {
+            for (int key = 0; key < 10; key++) {
+                cluster.await(seen.get(node).merge("k" + key, "time " + node));
+            }
+            cluster.advance(ofMinutes(1));
+        }
+
+        assertThat(seen.get(0).snapshot().values()).hasSize(10).containsOnly("time 2");
     }
 
     @Test

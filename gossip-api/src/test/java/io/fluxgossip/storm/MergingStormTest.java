@@ -13,6 +13,7 @@ import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.Mode;
+import io.fluxgossip.model.NotReadyException;
 import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.Version;
 import io.fluxgossip.node.merging.MergedReads;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -118,6 +120,10 @@ class MergingStormTest {
 
         /** Checks the final state, after the cluster has converged. */
         abstract void check(Map<String, T> running);
+
+        final Duration now() {
+            return cluster.time();
+        }
 
         final String key() {
             return "k" + random.nextInt(keys);
@@ -306,7 +312,8 @@ class MergingStormTest {
             Bytes cell,
             String slot,
             @Nullable String value,
-            BitSet past) {}
+            BitSet past,
+            Duration time) {}
 
     /** A storm of topics in which a write supersedes the writes that its writer knows. */
     abstract static class Registers<T extends ReadableTopic<String, ?>> extends Storm<T> {
@@ -321,6 +328,9 @@ class MergingStormTest {
         /** The numbers of the writes that each replica holds or has held. */
         private final Map<Replica, BitSet> held = new HashMap<>();
 
+        /** For each slot, when the last removal was called that did not complete at once. */
+        private final Map<String, Duration> waitingRemovals = new HashMap<>();
+
         Registers(long seed, MergingSpec<T> spec) {
             super(seed, spec);
         }
@@ -333,10 +343,17 @@ class MergingStormTest {
                     past.or(earlier.past());
                 }
             }
-            write.subscribe(version -> {
-                Entry cell = Objects.requireNonNull(replicaOf(topic).find(version));
-                history.add(new Write(history.size(), version, cell.key(), slot, value, past));
+            Duration called = now();
+            Disposable call = write.onErrorComplete(NotReadyException.class).subscribe(version -> {
+                Entry cell = replicaOf(topic).find(version);
+                if (cell != null || value != null) { // A removal that has waited may have been replaced meanwhile.
+                    Bytes cellKey = Objects.requireNonNull(cell).key();
+                    history.add(new Write(history.size(), version, cellKey, slot, value, past, now()));
+                }
             });
+            if (value == null && (!call.isDisposed() || !now().equals(called))) {
+                waitingRemovals.put(slot, called);
+            }
         }
 
         /**
@@ -395,7 +412,15 @@ class MergingStormTest {
          */
         final Set<String> requiredValues(Map<String, T> running, String slot) {
             return maximal(
-                    slot, write -> isHeld(running, write), write -> isHeld(running, write) || wasReplicated(write));
+                    slot,
+                    write -> isHeld(running, write) && !mayBeRemovedAtReadiness(write),
+                    write -> isHeld(running, write) || wasReplicated(write));
+        }
+
+        /** "A remove before the topic is ready applies at once and again when it is ready". */
+        private boolean mayBeRemovedAtReadiness(Write write) {
+            Duration removed = waitingRemovals.get(write.slot());
+            return removed != null && write.time().compareTo(removed.plusSeconds(2)) <= 0;
         }
 
         /**
