@@ -6,6 +6,7 @@ import io.fluxgossip.model.Reconciliation;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.protocol.store.UnprovenRanges;
 import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
@@ -63,8 +64,11 @@ final class Meeting implements Observer {
         return bytes;
     }
 
+    /** The node holds the writes as if it had received them when they were new, so it needs no proof of them. */
     private static void load(SimulatedNode node, Delta held, SimulatedNode writer) {
         node.deliver(new Message.Push(TOPIC, held), writer);
+        UnprovenRanges ranges = node.replica(TOPIC).unprovenRanges();
+        ranges.narrow(ranges.all(), Delta.EMPTY);
     }
 
     private static boolean areEqual(SimulatedNode first, SimulatedNode second) {

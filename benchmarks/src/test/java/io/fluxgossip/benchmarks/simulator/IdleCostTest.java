@@ -13,6 +13,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.message.Run;
+import io.fluxgossip.protocol.store.UnprovenRanges;
 import io.fluxgossip.rsocket.wire.WireSize;
 import io.fluxgossip.simulator.NodeView;
 import io.fluxgossip.simulator.Observer;
@@ -55,6 +56,9 @@ class IdleCostTest {
         simulation.advance(Duration.ofSeconds(10));
         for (TopicConfig topic : configs) {
             started.get(0).deliver(new Message.Push(topic.name(), writesOf(origins)), started.get(1));
+            // Otherwise no node could prove these old writes, and each would ask each peer once.
+            UnprovenRanges ranges = started.get(0).replica(topic.name()).unprovenRanges();
+            ranges.narrow(ranges.all(), Delta.EMPTY);
             for (int i = 0; i < keysOfEach; i++) {
                 started.get(i % nodes).put(topic.name(), "k" + i, "v");
             }

@@ -138,7 +138,9 @@ class ObserverCommandsTest {
     @Tag("slow")
     void writesThatMembersCannotUseAreReported() {
         Topic<String, String> small = nodes.get(0)
-                .topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8()).maxKeys(1));
+                .topic(TopicSpec.of("small", Codec.utf8(), Codec.utf8())
+                        .maxKeys(1)
+                        .partial());
         small.put("a", "1").block(LIMIT);
         assertFails(run("put small b 2"), 1, "the write is held by no member, and not by {a=FULL");
 
