@@ -2,6 +2,7 @@ package io.fluxgossip.deletes;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Rights;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** A node that has missed a delete gives the value up although the delete is forgotten, and gives up no other value. */
 class ForgottenDeletesTest {
@@ -207,6 +210,50 @@ class ForgottenDeletesTest {
         cluster.advance(ofMinutes(5));
 
         assertThat(cluster.topics(spec)).extracting(Topic::size).containsOnly(400);
+    }
+
+    /** The paused node drops the values later, and sends their tombstones to a node that has purged them. */
+    @Test
+    void ownerKeepsValuesThatAMemberFetchesAgainWhileItsTombstonesAreAnswered() {
+        for (int seed = 1; seed <= 12; seed++) {
+            try (SimulatedCluster distant = SimulatedCluster.of(
+                    3, seed, node -> node.detection(Detection.probing().withForgetAfter(ofMinutes(2))))) {
+                List<Topic<String, String>> topics = distant.topics(SPEC);
+                distant.latency(ofMillis(150), ofMillis(450));
+                write(topics.get(0), "kept", Put.owned());
+                distant.advance(ofSeconds(10));
+                IntStream.range(0, 200)
+                        .forEach(i -> topics.get(1).remove("other" + i).block());
+                distant.advance(ofMinutes(1));
+                distant.partition("n1");
+                distant.advance(ofMinutes(1));
+                distant.pause("n3", ofSeconds(130));
+                distant.advance(ofSeconds(130 + seed));
+
+                distant.heal();
+                distant.advance(ofMinutes(3));
+
+                assertThat(topics).as("seed " + seed).extracting(Topic::size).containsOnly(20);
+            }
+        }
+    }
+
+    @Test
+    void recentVolumeIsReadyWithoutARepair() {
+        TopicSpec<String, String> spec = SPEC.durable().mode(Mode.async(ofMinutes(1)));
+        Topic<String, String> writer =
+                cluster.latency(ofMillis(300)).topics(spec).get(0);
+        write(writer, "kept", Put.plain());
+        cluster.advance(ofMinutes(5));
+        cluster.crash("n3");
+        Flux.interval(ofMillis(10), cluster.scheduler())
+                .subscribe(tick -> writer.put("busy" + tick % 500, "v").subscribe());
+        cluster.advance(ofSeconds(30));
+        Duration start = cluster.time();
+
+        cluster.await(cluster.restart("n3").topic(spec).ready());
+
+        assertThat(cluster.time().minus(start)).isLessThan(ofSeconds(10));
     }
 
     @ParameterizedTest

@@ -8,21 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A clock that no member has confirmed hides values with a lifetime at most, and destroys none. */
 class WrongClocksTest {
 
     private static final TopicSpec<String, String> SESSIONS = TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())
             .expiring(ofHours(1))
+            .maxTombstones(100)
             .durable();
 
     private static SimulatedCluster cluster(int size) {
@@ -91,6 +95,88 @@ class WrongClocksTest {
             assertThat(restarted.size()).isEqualTo(20);
             cluster.advance(ofMinutes(48));
             assertThat(restarted.size()).isZero();
+        }
+    }
+
+    /** Lets the members forget what has expired so far, so that a missing session looks deleted. */
+    private static void forgetExpiries(SimulatedCluster cluster, Topic<String, String> topic) {
+        IntStream.range(0, 300)
+                .forEach(i ->
+                        topic.put("short" + i, "", Put.expiring(ofSeconds(1))).subscribe());
+        cluster.advance(ofMinutes(12));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 300})
+    void twoWrongClocksThatMeetEachOtherFirstEndNoSession(int secondsCutOff) {
+        try (SimulatedCluster cluster = cluster(5)) {
+            writeSessions(cluster);
+            restart(cluster, "n4", ofHours(2));
+            restart(cluster, "n5", ofHours(2));
+            cluster.partition("n4", "n5");
+            cluster.advance(ofSeconds(secondsCutOff));
+            cluster.heal();
+
+            forgetExpiries(cluster, cluster.node("n1").topic(SESSIONS));
+
+            assertThat(cluster.topics(SESSIONS)).extracting(Topic::size).containsOnly(20);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-2, 0})
+    void sessionsThatWereStoredAloneWithAClockBehindSurviveARestartAmongMembers(int hoursAfter) {
+        try (SimulatedCluster cluster = cluster(1)) {
+            cluster.setClock("n1", ofHours(-2));
+            writeSessions(cluster);
+            List.of("n2", "n3").forEach(name -> cluster.add(name).topic(SESSIONS));
+            cluster.advance(ofMinutes(2));
+
+            restart(cluster, "n1", ofHours(hoursAfter));
+            forgetExpiries(cluster, cluster.node("n2").topic(SESSIONS));
+
+            assertThat(cluster.topics(SESSIONS)).extracting(Topic::size).containsOnly(20);
+        }
+    }
+
+    @Test
+    void sessionsThatHaveGivenWayUnderAWrongClockReturnFromTheMembers() {
+        try (SimulatedCluster cluster = cluster(3)) {
+            writeSessions(cluster);
+            cluster.crash("n3");
+            GossipNode node = cluster.restart("n3");
+            cluster.partition("n3");
+            cluster.setClock("n3", ofHours(2));
+            Topic<String, String> full = node.topic(SESSIONS.maxKeys(20));
+            IntStream.range(0, 20)
+                    .forEach(i ->
+                            full.put("new" + i, "", Put.expiring(ofSeconds(5))).subscribe());
+            cluster.advance(ofSeconds(30));
+            cluster.heal();
+
+            Topic<String, String> sessions = cluster.node("n1").topic(SESSIONS);
+            forgetExpiries(cluster, sessions);
+
+            assertThat(List.of(sessions.size(), full.size())).containsOnly(20);
+        }
+    }
+
+    @Test
+    void sessionsThatOnlySeemExpiredGiveTheirHeapToAnotherTopic() {
+        MemoryStorage disks = new MemoryStorage(1);
+        String large = "x".repeat(10_000);
+        try (SimulatedCluster cluster =
+                SimulatedCluster.of(1, 1, node -> node.storage(disks).heapBudget(2_000_000))) {
+            Topic<String, String> sessions = cluster.node("n1").topic(SESSIONS);
+            IntStream.range(0, 120).forEach(i -> sessions.put("s" + i, large).block());
+            cluster.crash("n1");
+            cluster.advance(ofHours(2));
+            cluster.restart("n1").topic(SESSIONS);
+            Topic<String, String> other = cluster.node("n1").topic(TopicSpec.of("other", Codec.utf8(), Codec.utf8()));
+
+            IntStream.range(0, 120).forEach(i -> other.put("k" + i, large).block());
+
+            assertThat(other.size()).isEqualTo(120);
         }
     }
 

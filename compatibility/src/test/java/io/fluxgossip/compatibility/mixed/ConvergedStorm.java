@@ -291,7 +291,7 @@ final class ConvergedStorm {
     }
 
     /**
-     * Owned values are dropped "when another value of the topic needs their room", and can be fetched again only from
+     * Owned values are dropped "when another value needs their room", and can be fetched again only from
      * an owner that still has the topic open.
      */
     private boolean hasEndedWithItsTopic(Write write) {

@@ -58,6 +58,11 @@ public final class JournalWriter {
     /** Time between two batches of writes for which no caller waits, if callers wait for theirs. */
     private static final long UNAWAITED_MILLIS = 1_000;
 
+    /** Time by which the dates of records may be too early without a rewrite. */
+    private static final long MAX_DATE_ERROR_MILLIS = 10_000;
+
+    private static final long NO_RECORD = Long.MAX_VALUE;
+
     private enum Phase {
         /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
         AWAITING_PREVIOUS_WRITER,
@@ -115,6 +120,9 @@ public final class JournalWriter {
 
     /** Creates the pieces with the changes that the journal lacks. */
     private JournalCursor changeCursor;
+
+    /** The least by which the date of a record since the last rewrite was ahead of the loop's time. */
+    private long earliestDateLeadMillis = NO_RECORD;
 
     /** The generation that receives the changes. */
     private Generation changes = new Generation(0);
@@ -408,8 +416,17 @@ public final class JournalWriter {
 
     private boolean isRewriteDue() {
         return copyFailure == null
-                ? policy.isDue(loop.now())
+                ? policy.isDue(loop.now()) || areDatesTooEarly()
                 : copy instanceof Copy.None && loop.now() >= nextCopyMillis;
+    }
+
+    /** Returns whether the cluster time has turned out later than the dates of records, which shorten lifetimes. */
+    private boolean areDatesTooEarly() {
+        return copy instanceof Copy.None && dateLeadMillis() - MAX_DATE_ERROR_MILLIS > earliestDateLeadMillis;
+    }
+
+    private long dateLeadMillis() {
+        return core.recordMillis(loop.now()) - loop.now();
     }
 
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
@@ -467,6 +484,7 @@ public final class JournalWriter {
     /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
         long writtenMillis = core.recordMillis(loop.now());
+        earliestDateLeadMillis = Math.min(earliestDateLeadMillis, dateLeadMillis());
         return journal.append(new Storage.JournalRecord(generation.number, writtenMillis, piece), forceToDisk);
     }
 
@@ -510,6 +528,7 @@ public final class JournalWriter {
         }
         if (isRewriteDue()) {
             policy.returnLoan();
+            earliestDateLeadMillis = NO_RECORD;
             otherBytes = journalBytes();
             copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
             changes = new Generation(changes.number + 2);

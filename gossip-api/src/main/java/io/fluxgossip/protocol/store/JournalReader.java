@@ -22,6 +22,8 @@ public final class JournalReader {
     /** While a journal is read, this node has not met any member yet, so all origins are treated as departed. */
     static final MemberKnowledge NO_MEMBERS = origin -> false;
 
+    private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
+
     private final Replica replica;
 
     /** Receives the updates of each merge. They are discarded, since there are no subscribers yet. */
@@ -54,7 +56,10 @@ public final class JournalReader {
     }
 
     private void merge(Delta delta, long writtenMillis) {
-        for (Run segment : delta.heldAt(writtenMillis).runs()) {
+        long lastWrite = delta.runs().stream().mapToLong(Run::upTo).max().orElse(0);
+        // A record that seems older than its writes was dated by a clock that was behind.
+        long heldMillis = Math.max(writtenMillis, (lastWrite >> Version.COUNTER_BITS) - CLOCK_TOLERANCE_MILLIS);
+        for (Run segment : delta.heldAt(heldMillis).runs()) {
             if (segment.isEnd()) {
                 segment.deleted().forEach(write -> applyRemoval(write, segment));
             } else {

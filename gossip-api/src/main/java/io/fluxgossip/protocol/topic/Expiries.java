@@ -89,24 +89,24 @@ final class Expiries {
         arm();
     }
 
-    /** Moves unconfirmed ends to the cluster time, and returns the updates. Once that is confirmed, they are final. */
+    /** Moves unconfirmed ends to the cluster time, and returns the updates. Once that is settled, they are final. */
     List<Update> followClock() {
         if (unconfirmed.isEmpty()) {
             return List.of();
         }
         List<Update> updates = unconfirmed.followClock();
-        if (context.physicalClock().isConfirmed()) {
+        if (unconfirmed.isSettled()) {
             unconfirmed.clear();
             arm();
         }
         return updates;
     }
 
-    /** Expires hidden values until a condition holds or none is left, and returns the updates. */
-    List<Update> expireHiddenUntil(BooleanSupplier hasRoom) {
+    /** Drops hidden values until a condition holds or none is left, and returns the updates. */
+    List<Update> dropHiddenUntil(BooleanSupplier hasRoom) {
         List<Update> updates = new ArrayList<>();
         while (!hidden.isEmpty() && !hasRoom.getAsBoolean()) {
-            updates.add(replica.expire(hidden.pollFirst()));
+            updates.add(replica.drop(hidden.pollFirst()));
         }
         return updates;
     }

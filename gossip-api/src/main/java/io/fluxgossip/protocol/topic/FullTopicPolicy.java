@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acts when a topic is full: drops the values of absent owners for writes that need their room, and lets peers send
+ * Acts when a topic is full: drops hidden values for writes that need their room, and lets peers send
  * refused entries again. {@link Capacity} decides what fits.
  */
 public final class FullTopicPolicy {
@@ -34,6 +34,7 @@ public final class FullTopicPolicy {
     private final Peers peers;
     private final Retention retention;
     private final Consumer<List<Update>> commit;
+    private final Iterable<OpenTopic> allTopics;
     private final Alarm alarm;
 
     /** Number of consecutive checks that found too little room, and the time of the last one. */
@@ -48,8 +49,10 @@ public final class FullTopicPolicy {
             Replica replica,
             Peers peers,
             Retention retention,
-            Consumer<List<Update>> commit) {
+            Consumer<List<Update>> commit,
+            Iterable<OpenTopic> allTopics) {
         this.context = context;
+        this.allTopics = allTopics;
 
         this.replica = replica;
         this.peers = peers;
@@ -85,7 +88,7 @@ public final class FullTopicPolicy {
         } catch (WriteRefusedException refused) {
             Capacity.Need need = replica.capacity().needOf(write.key(), write.payloadBytes());
             boolean lacksRoom = refused.limit() != WriteRefusedException.Limit.MAX_ENTRY_BYTES;
-            if (!lacksRoom || !makeRoom(need)) {
+            if (!lacksRoom || !(makeRoom(need) || makeRoomInOtherTopics(need))) {
                 boolean willExpire = retention.hasExpiringEntries();
                 boolean waitingHelps = willExpire && replica.capacity().fitsAlone(write.payloadBytes());
                 throw waitingHelps ? refused.untilValuesExpire() : refused;
@@ -93,9 +96,17 @@ public final class FullTopicPolicy {
         }
     }
 
-    /** Drops values of absent owners until there is this much room, and returns whether there is. */
+    /** Drops hidden values until there is this much room, and returns whether there is. */
     private boolean makeRoom(Capacity.Need need) {
         return dropHiddenUntil(() -> replica.capacity().fits(need));
+    }
+
+    private boolean makeRoomInOtherTopics(Capacity.Need need) {
+        Capacity capacity = replica.capacity();
+        if (capacity.limitOfLastRefusedWrite() == Capacity.Limit.HEAP_BUDGET) {
+            allTopics.forEach(topic -> topic.fullTopicPolicy().dropHiddenUntil(() -> capacity.fits(need)));
+        }
+        return capacity.fits(need);
     }
 
     private boolean dropHiddenUntil(BooleanSupplier hasRoom) {

@@ -120,7 +120,7 @@ final class StateRetention implements Retention {
 
     @Override
     public List<Update> dropHiddenUntil(BooleanSupplier hasRoom) {
-        List<Update> updates = expiries.expireHiddenUntil(hasRoom);
+        List<Update> updates = expiries.dropHiddenUntil(hasRoom);
         updates.addAll(owned.dropHiddenUntil(hasRoom));
         return updates;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The values of one topic whose age only this node's clock vouches for: those that were read from a journal, and those
  * that were held when the clock jumped while no other clock was known. If such a value expired here by a wrong clock,
  * other nodes would take its absence for a delete. So {@link Expiries} only hides it, and its end follows the cluster
- * time until {@link PhysicalClock#isConfirmed}.
+ * time until that {@linkplain #isSettled is settled}.
  *
  * <p>Without a confirmation, a value expires when its whole lifetime has passed on the steady clock.
  */
@@ -26,6 +26,9 @@ final class UnconfirmedLifetimes {
 
     /** Smaller changes of the cluster time move no ends. */
     private static final long TOLERANCE_MILLIS = 1_000;
+
+    /** Time for which a confirmation must last, since the first peers that a node meets may have wrong clocks too. */
+    private static final long SETTLING_MILLIS = 600_000;
 
     private final CoreContext context;
     private final Replica replica;
@@ -42,6 +45,9 @@ final class UnconfirmedLifetimes {
 
     /** The latest beginning of a lifetime. It is in the future if a record was dated by a clock that was ahead. */
     private long latestStartMillis;
+
+    /** The steady time since which the members have confirmed this node's own clock; the largest long if not. */
+    private long confirmedMillis = Long.MAX_VALUE;
 
     UnconfirmedLifetimes(CoreContext context, Replica replica) {
         this.context = context;
@@ -94,6 +100,8 @@ final class UnconfirmedLifetimes {
     List<Update> followClock() {
         PhysicalClock clock = context.physicalClock();
         long laterMillis = leadMillis - clock.ageingLeadMillis();
+        boolean isOwnClockRight = clock.isConfirmed() && clock.aheadMillis() == 0;
+        confirmedMillis = isOwnClockRight ? Math.min(confirmedMillis, context.nowMillis()) : Long.MAX_VALUE;
         List<Update> updates = new ArrayList<>();
         boolean hasFutureStart = clock.isConfirmed() && latestStartMillis - context.leaseMillis() > TOLERANCE_MILLIS;
         if (Math.abs(laterMillis) > TOLERANCE_MILLIS || hasFutureStart) {
@@ -102,6 +110,11 @@ final class UnconfirmedLifetimes {
             values.forEach(value -> updates.add(moveEnd(held(value), laterMillis)));
         }
         return updates;
+    }
+
+    /** Returns whether the ends are final. A node whose clock is wrong may also have dated its journal wrongly. */
+    boolean isSettled() {
+        return context.nowMillis() - confirmedMillis >= SETTLING_MILLIS;
     }
 
     private Update moveEnd(Entry value, long laterMillis) {
@@ -118,5 +131,6 @@ final class UnconfirmedLifetimes {
     void clear() {
         values.clear();
         latestStartMillis = 0;
+        confirmedMillis = Long.MAX_VALUE;
     }
 }

@@ -37,7 +37,7 @@ class TopicsByIntervalTest {
     private OpenTopic open(String name, Reconciliation form) {
         TopicConfig config =
                 TopicConfig.of(name).withReconciliation(form).withMode(Mode.async(Duration.ofMillis(SECOND)));
-        OpenTopic topic = new OpenTopic(context, new Peers(SELF), config, Replica.empty(config, SELF));
+        OpenTopic topic = new OpenTopic(context, new Peers(SELF), config, Replica.empty(config, SELF), List.of());
         topics.put(topic);
         return topic;
     }

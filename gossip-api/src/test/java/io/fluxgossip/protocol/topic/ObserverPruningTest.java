@@ -35,7 +35,7 @@ class ObserverPruningTest {
         context.becomeObserver();
         Peers peers = new Peers(SELF);
         peers.set(LiveView.of(BOTH), TwoCores.NOW);
-        observerPruning = new OpenTopic(context, peers, TopicConfig.of("t"), replica).observerPruning();
+        observerPruning = new OpenTopic(context, peers, TopicConfig.of("t"), replica, List.of()).observerPruning();
         replica.apply(TwoCores.run(GONE, 0, 5, "first"), Long.MAX_VALUE, new ArrayList<>());
         replica.apply(TwoCores.run(GONE, 5, 9, "second"), Long.MAX_VALUE, new ArrayList<>());
     }

@@ -198,7 +198,7 @@ final class IdleChecker {
                 .filter(topic -> world.plan.has(Feature.FEW_LINKS)
                         && world.topologyOf(topic.name()).isPresent())
                 .map(topic -> topic.mode().interval().multipliedBy(2));
-        // "Requests beyond deltaBytes follow in a further exchange."
+        // "Requests and responses beyond deltaBytes follow in a further exchange."
         boolean isOneExchange = areIntervalsEqual && !world.plan.has(Feature.TINY_MESSAGES);
         return Stream.of(isOneExchange ? intervals.distinct() : intervals, visits, detours)
                 .flatMap(kind -> kind)
