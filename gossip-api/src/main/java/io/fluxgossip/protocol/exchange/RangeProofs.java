@@ -25,8 +25,8 @@ import java.util.Set;
 /**
  * Passes on the knowledge of which values were deleted, when the deletes themselves have been purged. It adds the old
  * ranges that a topic receives to its {@link UnprovenRanges}. Whenever this node is found to hold all that a peer
- * holds, it asks that peer which of them it can prove, each peer once. After a catch-up it also asks one ready peer for
- * the retired origins.
+ * holds, it asks that peer which of them it can prove, each peer once and one at a time. After a catch-up it also asks
+ * one ready peer for the retired origins.
  */
 public final class RangeProofs {
 
@@ -35,7 +35,7 @@ public final class RangeProofs {
 
     private static final long MIN_INTERVAL_MILLIS = 1_000;
 
-    /** Time after which another peer is asked for the retired origins. */
+    /** Time after which another peer is asked if one does not answer. */
     private static final long RETRY_MILLIS = 10_000;
 
     private final CoreContext context;
@@ -51,6 +51,9 @@ public final class RangeProofs {
         private final Set<NodeId> answered = new SparseSet<>();
 
         private long retiredDueMillis = Long.MAX_VALUE;
+
+        /** Until when an answer is awaited, which usually makes further requests needless. */
+        private long awaitedUntilMillis;
     }
 
     public RangeProofs(CoreContext context) {
@@ -122,7 +125,9 @@ public final class RangeProofs {
         if (wantsRetired) {
             progress.retiredDueMillis = context.nowMillis() + RETRY_MILLIS;
         }
-        if (wantsRetired || (!ranges.isEmpty() && !progress.answered.contains(sync.peer()))) {
+        boolean isAwaiting = context.nowMillis() < progress.awaitedUntilMillis;
+        if (wantsRetired || (!ranges.isEmpty() && !isAwaiting && !progress.answered.contains(sync.peer()))) {
+            progress.awaitedUntilMillis = context.nowMillis() + RETRY_MILLIS;
             sync.waiting().wantProof(new DigestRequest.Proof(topic.name(), ranges, wantsRetired));
         }
     }
@@ -154,6 +159,7 @@ public final class RangeProofs {
         topic.replica().unprovenRanges().narrow(request.ranges(), response.unproven());
         progress.answered.removeIf(topic::isOriginAbsent);
         progress.answered.add(peer);
+        progress.awaitedUntilMillis = 0;
         if (request.wantsRetired()) {
             adoptRetired(topic, response.retired());
             withRetired.add(topic);

@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Two instances of the manual's shop and its nginx, made from the pages and the example files. Only the ports are replaced. */
+/**
+ * Two instances of the manual's shop and its nginx, made from the pages and the example files. Only the ports are
+ * replaced.
+ */
 final class GuideDeployment implements AutoCloseable {
 
     private static final String PASSWORD = "for-this-test";
