@@ -1,6 +1,7 @@
 package io.fluxgossip.deletes;
 
 import static java.time.Duration.ZERO;
+import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -200,7 +201,7 @@ class WrongClocksTest {
             writeSessions(cluster);
             cluster.partition("n1");
             cluster.advance(ofMinutes(12));
-            cluster.setClock("n1", ofHours(72));
+            cluster.setClock("n1", ofDays(3));
             cluster.advance(ofMinutes(1));
             assertThat(cluster.node("n1").topic(SESSIONS).size()).isZero();
 

@@ -11,7 +11,6 @@ import io.fluxgossip.Change;
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
 import io.fluxgossip.MergingSpec;
-import io.fluxgossip.NodeSpec;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
@@ -26,9 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -319,21 +315,6 @@ class OvertakenReplacementTest {
         cluster.add("n5");
 
         assertThat(cluster.runUntil(() -> !all.get(2).containsKey("user-0"))).isLessThan(ofMinutes(1));
-    }
-
-    private SiblingsTopic<String, String> restartedWithKeys(
-            int keys,
-            BiConsumer<List<SiblingsTopic<String, String>>, String> meanwhile,
-            UnaryOperator<NodeSpec> settings) {
-        List<SiblingsTopic<String, String>> all = loggedIn(SESSIONS.durable());
-        List<String> names = IntStream.range(0, keys).mapToObj(key -> "k" + key).toList();
-        names.forEach(
-                key -> all.get(key.hashCode() % 2).put(key, "a".repeat(300)).block());
-        cluster.runUntilConverged();
-        cluster.runUntil(cluster.node("n3").leave().toFuture()::isDone);
-        names.forEach(key -> meanwhile.accept(all, key));
-        cluster.advance(ofMinutes(2));
-        return cluster.restart("n3", settings).topic(SESSIONS.durable());
     }
 
     @Test
