@@ -212,6 +212,7 @@ class RemovalsTest {
         assertThat(topic.get("k")).containsExactly(7);
     }
 
+    /** A value whose name was once its title, and whose tags have no order. */
     record Article(
             @Nullable String name,
             String title,
