@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.WriteRefusedException;
@@ -45,6 +46,25 @@ class FullTopicsAgreeTest {
 
             assertThat(cluster.topics(spec)).extracting(Topic::size).containsOnly(100 * size);
             assertThatThrownBy(() -> write(topics.get(0), 1_000, 1)).isInstanceOf(WriteRefusedException.class);
+        }
+    }
+
+    @Test
+    void peerWithAHigherLimitInALargeClusterLeavesRoomForOtherTopics() {
+        try (SimulatedCluster cluster = SimulatedCluster.of(20, 1)) {
+            GossipNode small = cluster.add("small", node -> node.heapBudget(2_000_000));
+            Topic<String, String> flooded = small.topic(SPEC.maxBytes(200_000));
+            Topic<String, String> other = small.topic(TopicSpec.of("other", Codec.utf8(), Codec.utf8()));
+            Topic<String, String> writer = cluster.node("n1").topic(SPEC);
+            String large = "x".repeat(10_000);
+            cluster.advance(ofSeconds(10));
+
+            IntStream.range(0, 400).forEach(i -> writer.put("k" + i, large).block());
+            cluster.advance(ofSeconds(10));
+            IntStream.range(0, 60).forEach(i -> other.put("k" + i, large).block());
+
+            assertThat(flooded.size()).isBetween(40, 100);
+            assertThat(other.size()).isEqualTo(60);
         }
     }
 

@@ -29,7 +29,8 @@ final class AttackedNode {
     /** The topic that attackers flood with writes. */
     static final TopicSpec<String, String> FLOODED = TopicSpec.of("flooded", Codec.utf8(), Codec.utf8())
             .maxBytes(4 << 20)
-            .maxKeys(10_000);
+            .maxKeys(10_000)
+            .partial();
 
     /** System property with the bounds to disable, which shows what each of them protects against. */
     static final String WITHOUT = "gossip.hostile.without";

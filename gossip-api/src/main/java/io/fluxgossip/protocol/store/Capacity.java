@@ -161,10 +161,14 @@ public final class Capacity {
 
     /**
      * Returns how many times the limits of the topic apply to received entries. Each member may have filled the topic
-     * by itself, and refusing its successful writes would keep the nodes apart.
+     * by itself, and refusing its successful writes would keep the nodes apart. Only the two sides of one partition may
+     * reach into the second half of the heap budget, so that a large cluster starves no other topic.
      */
     private int sharesOfReceived() {
-        return isPartial ? 1 : writerCount;
+        if (isPartial) {
+            return 1;
+        }
+        return keyIndex.heapAccount().budget().isHalfUsed() ? 2 : writerCount;
     }
 
     private static boolean exceeds(long amount, long limit, int shares) {
