@@ -19,7 +19,8 @@ class OwnAddressTest {
     @Test
     void aNodeThatIsBoundToAllInterfacesIsReachedAtItsOwnAddress() {
         assumeThat(OwnAddress.find()).as("a network").isPresent();
-        GossipNode everywhere = RSocketGossip.cluster("test").bind("0.0.0.0", 0).startNow(Cluster.LIMIT);
+        GossipNode everywhere =
+                RSocketGossip.cluster("test").bind("0.0.0.0", 0).insecure().startNow(Cluster.LIMIT);
         assertThat(everywhere.address().host()).isEqualTo(OwnAddress.find().orElseThrow());
         GossipNode other = RSocketGossip.cluster("test")
                 .seeds(Seeds.fixed(everywhere.address()))
@@ -36,6 +37,7 @@ class OwnAddressTest {
             GossipNode node = RSocketGossip.cluster("test")
                     .name("quiet")
                     .bind("0.0.0.0", port)
+                    .insecure()
                     .seeds(Seeds.fixed("localhost:" + port))
                     .startNow(Cluster.LIMIT);
             Await.until("it is its own only seed", () -> node.currentHealth().state() == Health.State.UP);
