@@ -19,37 +19,28 @@ final class ClassCheck {
 
     private static final String ANNOTATION = "@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)";
 
-    private final Set<Place> passed = ConcurrentHashMap.newKeySet();
+    private final Set<String> passed = ConcurrentHashMap.newKeySet();
 
     /** The fields in which, at any depth, no class can occur that has not passed. They are not read any more. */
-    private final Set<FieldName> settled = ConcurrentHashMap.newKeySet();
+    private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
-    private record FieldName(String owner, String name) {
-
-        static FieldName of(Field field) {
-            return new FieldName(field.getDeclaringClass().getName(), field.getName());
-        }
+    private static String nameOf(@Nullable Field field) {
+        return field == null ? "" : field.getDeclaringClass().getName() + "." + field.getName();
     }
 
-    /** A class in a field. It has only names, so that it keeps no class loader in memory. */
-    private record Place(@Nullable FieldName field, String type) {
+    /** Names a class in a field. Unlike a record that is compared, a text keeps no class loader in memory. */
+    private static String placeOf(Part part, Class<?> type) {
+        return nameOf(part.field()) + " " + type.getName();
+    }
 
-        static Place of(Part part) {
-            Field field = part.field();
-            return new Place(
-                    field == null ? null : FieldName.of(field),
-                    part.value().getClass().getName());
-        }
-
-        Place with(Class<?> other) {
-            return new Place(field, other.getName());
-        }
+    private static String placeOf(Part part) {
+        return placeOf(part, part.value().getClass());
     }
 
     /** @throws IllegalArgumentException with what to change in the classes */
     <T> void check(JsonFormat<T> format, T object, byte[] json) {
         List<Part> parts = ObjectParts.of(object, json.length, this::isSettled);
-        if (parts.stream().allMatch(part -> passed.contains(Place.of(part)))) {
+        if (parts.stream().allMatch(part -> passed.contains(placeOf(part)))) {
             return;
         }
         T copy = readBack(format, json);
@@ -57,10 +48,11 @@ final class ClassCheck {
             return;
         }
 
-        Set<Place> copies =
-                ObjectParts.of(copy, json.length).stream().map(Place::of).collect(Collectors.toSet());
+        Set<String> copies = ObjectParts.of(copy, json.length).stream()
+                .map(ClassCheck::placeOf)
+                .collect(Collectors.toSet());
         for (Part part : parts) {
-            if (!passed.contains(Place.of(part)) && !copies.contains(Place.of(part))) {
+            if (!passed.contains(placeOf(part)) && !copies.contains(placeOf(part))) {
                 requireNoLoss(format, part, copies);
             }
         }
@@ -70,17 +62,17 @@ final class ClassCheck {
     }
 
     private void recordPassed(Part part) {
-        passed.add(Place.of(part));
+        passed.add(placeOf(part));
         Field field = part.field();
         if (field != null
                 && part.isOfOnlyPossibleClass()
                 && ObjectParts.fieldsOf(part.value().getClass()).stream().allMatch(this::isSettled)) {
-            settled.add(FieldName.of(field));
+            settled.add(nameOf(field));
         }
     }
 
     private boolean isSettled(Field field) {
-        return settled.contains(FieldName.of(field));
+        return settled.contains(nameOf(field));
     }
 
     /** Returns null if the content is unreadable, which says nothing about the classes. */
@@ -113,11 +105,10 @@ final class ClassCheck {
                 + (type.isSealed() ? "" : " and @JsonSubTypes");
     }
 
-    private static void requireNoLoss(JsonFormat<?> format, Part part, Set<Place> copies) {
+    private static void requireNoLoss(JsonFormat<?> format, Part part, Set<String> copies) {
         Class<?> type = part.value().getClass();
         for (Class<?> base = type.getSuperclass(); base != null; base = base.getSuperclass()) {
-            List<String> lost =
-                    copies.contains(Place.of(part).with(base)) ? lostProperties(format, type, base) : List.of();
+            List<String> lost = copies.contains(placeOf(part, base)) ? lostProperties(format, type, base) : List.of();
             if (!lost.isEmpty()) {
                 throw new UnfitValueException(
                         "a " + type.getName() + " would be read back as a " + base.getName() + ", without " + lost
