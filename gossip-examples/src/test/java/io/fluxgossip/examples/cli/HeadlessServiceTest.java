@@ -1,5 +1,6 @@
 package io.fluxgossip.examples.cli;
 
+import java.nio.file.Files;
 import static io.fluxgossip.examples.cli.Transcript.event;
 import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
@@ -39,6 +40,7 @@ class HeadlessServiceTest {
     private final Path directory;
     private final PodNetwork network;
     private final int port;
+    private final Path keyFile;
     private final List<Pod> pods = new ArrayList<>();
     private int started;
 
@@ -49,6 +51,7 @@ class HeadlessServiceTest {
         this.directory = directory;
         network = PodNetwork.open(directory, "shop");
         port = FreePorts.next();
+        keyFile = Files.writeString(directory.resolve("key"), "the key of the pods of this test");
     }
 
     @AfterEach
@@ -67,6 +70,8 @@ class HeadlessServiceTest {
                 "pod-" + started,
                 "--bind",
                 network.bind(started) + ":" + port,
+                "--secret-file",
+                keyFile.toString(),
                 "--seeds-dns",
                 "shop:" + port,
                 "--topic",
