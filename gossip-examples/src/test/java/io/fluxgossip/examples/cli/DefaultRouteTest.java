@@ -51,6 +51,7 @@ class DefaultRouteTest {
                 "n" + pod,
                 "--bind",
                 network.bind(pod) + ":" + PORT,
+                "--insecure",
                 "--seed",
                 network.address(1) + ":" + PORT,
                 "--topic",
