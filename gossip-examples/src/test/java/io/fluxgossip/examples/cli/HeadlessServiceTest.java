@@ -1,6 +1,5 @@
 package io.fluxgossip.examples.cli;
 
-import java.nio.file.Files;
 import static io.fluxgossip.examples.cli.Transcript.event;
 import static io.fluxgossip.examples.cli.Transcript.reply;
 import static io.fluxgossip.examples.cli.Transcript.with;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
