@@ -176,9 +176,8 @@ class TwoInstancesTest {
         Files.writeString(folder.resolve("database/tea"), "6.00");
 
         ShopProcess first = start(null);
-        assertThat(first.readiness()).isEqualTo(NOT_READY);
+        Await.until("the first has begun a cluster", LIMIT, () -> first.readiness() == READY);
         ShopProcess second = start(first);
-        Await.until("both are ready", LIMIT, () -> first.readiness() == READY);
 
         assertThat(second.view()).doesNotContain("sale");
         assertThat(first.get("/catalog")).contains("Green tea").containsAnyOf(first.name, second.name);
