@@ -30,7 +30,8 @@ final class RSocketTransport implements Transport {
 
     @Override
     public Mono<Listener> listen(Host host) {
-        return safeSpec(host)
+        return Mono.fromRunnable(NettyVersions::check)
+                .then(Mono.defer(() -> safeSpec(host)))
                 .flatMap(safe -> startEncryption(host).flatMap(encryption -> listen(safe, host, encryption)))
                 .doOnNext(listener -> WarmUp.startOnce());
     }
@@ -58,12 +59,13 @@ final class RSocketTransport implements Transport {
 
     /** Emits a listener that binds no port and only opens connections, for diagnosing an address. */
     Mono<Listener> dialOnly(Host host) {
-        return startEncryption(host).map(encryption -> new RSocketListener(spec, host, encryption));
+        return Mono.fromRunnable(NettyVersions::check)
+                .then(startEncryption(host))
+                .map(encryption -> new RSocketListener(spec, host, encryption));
     }
 
     private Mono<Encryption> startEncryption(Host host) {
         return Mono.defer(() -> {
-            NettyVersions.check();
             if (spec.tls().isEmpty() && spec.secret().isEmpty()) {
                 return Mono.just(new PlainSockets());
             }
