@@ -53,7 +53,7 @@ public final class DurableWrites {
     public List<Row> measure(Consumer<String> progress) throws IOException {
         List<Row> rows = new ArrayList<>();
         for (int callers : List.of(1, MANY)) {
-            progress.accept(callers + " callers");
+            progress.accept(count(callers, "caller"));
             rows.add(ofWriter(callers, 1));
             rows.add(ofWriter(callers, MANY));
             if (Library.redisVersion().isPresent()) {
@@ -64,6 +64,10 @@ public final class DurableWrites {
         rows.add(ofHolder(1));
         rows.add(ofHolder(MANY));
         return rows;
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     private static TopicSpec<String, String> spec(int number) {
@@ -85,7 +89,7 @@ public final class DurableWrites {
                     .mapToObj(number -> node.topic(spec(number).durable()))
                     .toList();
             return run(
-                    callers + " callers, " + topicCount + " topics",
+                    count(callers, "caller") + ", " + count(topicCount, "topic"),
                     ProcessHandle.current(),
                     calls(callers, writerOf(topics)));
         }
@@ -105,7 +109,7 @@ public final class DurableWrites {
                     .onBackpressureDrop()
                     .concatMap(writerOf(topics)::apply);
             return run(
-                    "A holder that no confirmation waits for, " + topicCount + " topics",
+                    "A holder that no confirmation waits for, " + count(topicCount, "topic"),
                     ProcessHandle.current(),
                     writes);
         }
@@ -140,7 +144,7 @@ public final class DurableWrites {
                         .blockOptional(LIMIT)
                         .orElseThrow();
                 return run(
-                        callers + " callers, Redis",
+                        count(callers, "caller") + ", Redis",
                         server.toHandle(),
                         calls(callers, write -> Mono.fromCompletionStage(redis.set(key(write), VALUE))));
             } finally {
