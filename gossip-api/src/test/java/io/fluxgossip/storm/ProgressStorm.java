@@ -264,7 +264,7 @@ public final class ProgressStorm implements LongConsumer {
                 case PAUSE -> cluster.pause(victim, ofSeconds(1));
                 case RESTART -> {
                     cluster.crash(victim);
-                    cluster.restart(victim).topic(spec);
+                    openTopics(cluster.restart(victim));
                 }
                 case SILENT_CUT -> cluster.cutSilently(writer.id().name(), victim);
                 case LOSS -> cluster.loss(0.2);
@@ -283,12 +283,18 @@ public final class ProgressStorm implements LongConsumer {
             cluster.bandwidth(writer.id().name(), 5_000_000);
             overwriteSharedKeys(writer);
             GossipNode added = add("new" + faults.size(), 0, UnaryOperator.identity());
-            Topic<String, byte[]> fetching = added.topic(spec);
-            if (has(Circumstance.TWO_INTERVALS)) {
-                TwoIntervals.BOTH.forEach(added::topic);
-            }
+            Topic<String, byte[]> fetching = openTopics(added);
             cluster.runUntil(() -> fetching.size() > 0);
             cluster.crash(writer.id().name());
+        }
+
+        /** A leave rightly waits for a restarted holder that has not opened all its topics again. */
+        private Topic<String, byte[]> openTopics(GossipNode node) {
+            Topic<String, byte[]> topic = node.topic(spec);
+            if (has(Circumstance.TWO_INTERVALS)) {
+                TwoIntervals.BOTH.forEach(node::topic);
+            }
+            return topic;
         }
 
         private boolean areAllAlive() {
