@@ -107,6 +107,27 @@ class ForgottenDeletesTest {
         assertOnlyKeptOn(SPEC);
     }
 
+    /** The others drop the owned values of the writer, which lie before and after the deleted ones in its history. */
+    @Test
+    void deletedValuesWithALifetimeDoNotReturnAfterTheirWriterHasRestarted() {
+        List<Topic<String, String>> topics = cluster.topics(SPEC);
+        write(topics.get(0), "first", Put.owned());
+        write(topics.get(0), "deleted", Put.expiring(ofHours(8)));
+        write(topics.get(0), "kept", Put.expiring(ofHours(8)));
+        write(topics.get(0), "last", Put.owned());
+        cluster.advance(ofSeconds(5));
+        cluster.partition("n3");
+        remove(topics.get(1), "deleted");
+        cluster.crash("n1");
+        cluster.restart("n1").topic(SPEC);
+        forgetDeletes(topics.get(1));
+
+        cluster.heal();
+        cluster.advance(ofMinutes(1));
+
+        assertOnlyKeptOn(SPEC);
+    }
+
     @Test
     void returningNodeThatMayOnlyReadDropsDeletedValues() {
         cluster.await(cluster.add("reader").topic(SPEC).ready());

@@ -28,9 +28,8 @@ import java.util.function.UnaryOperator;
  *     missing
  * @param oversized the timestamps of entries within the range that are left out because they exceed the receiver's
  *     largest message, in ascending order
- * @param hasDroppedValues whether tombstones in this segment may stand for owned values that were dropped while their
- *     owner was absent, so that the receiver has to fetch them from the owner; in an event topic, whether events may be
- *     missing that have not expired
+ * @param dropped what the tombstones in this segment may stand for, so that the receiver has to fetch it from the
+ *     origin; in an event topic, whether events may be missing that have not expired
  */
 public record Run(
         NodeId origin,
@@ -40,7 +39,7 @@ public record Run(
         List<DormantTombstone> deleted,
         long gcWatermark,
         List<Long> oversized,
-        boolean hasDroppedValues) {
+        Dropped dropped) {
 
     public Run {
         Objects.requireNonNull(origin, "origin");
@@ -91,7 +90,7 @@ public record Run(
             List<DormantTombstone> deleted,
             long gcWatermark,
             List<Long> oversized) {
-        this(origin, after, upTo, entries, deleted, gcWatermark, oversized, false);
+        this(origin, after, upTo, entries, deleted, gcWatermark, oversized, Dropped.NOTHING);
     }
 
     /** Creates a segment without oversized entries and dropped values. */
@@ -129,12 +128,16 @@ public record Run(
 
     /** Returns a copy whose {@link #gcWatermark} is 0, for sending a single write outside of its history. */
     public Run alone() {
-        return new Run(origin, after, upTo, entries, deleted, 0, oversized, hasDroppedValues);
+        return new Run(origin, after, upTo, entries, deleted, 0, oversized, dropped);
     }
 
-    /** Returns a copy that has {@link #hasDroppedValues} set. */
-    public Run withDroppedValues() {
-        return new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, true);
+    /** Returns a copy that has another {@link #dropped}. */
+    public Run withDropped(Dropped values) {
+        return new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, values);
+    }
+
+    public boolean hasDroppedValues() {
+        return dropped != Dropped.NOTHING;
     }
 
     /** Whether this segment lists no entry, no dormant tombstone and no oversized entry. */
@@ -168,7 +171,7 @@ public record Run(
                         deleted,
                         gcWatermark,
                         oversized,
-                        hasDroppedValues)
+                        dropped)
                 : this;
     }
 

@@ -4,6 +4,7 @@ import io.fluxgossip.model.Digest;
 import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.KeyRanges;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public final class HeldWrites {
     public boolean mayHaveDropped(Version version) {
         History history = keyIndex.histories().listed().get(version.origin());
         long timestamp = version.timestamp();
-        if (history == null || !history.isMarkedDropped(timestamp)) {
+        if (history == null || history.droppedAt(timestamp) == Dropped.NOTHING) {
             return false;
         }
         Entry entry = history.find(timestamp);
@@ -97,7 +98,7 @@ public final class HeldWrites {
                 && timestamp
                         <= Math.min(history.watermark(), keyIndex.gcWatermark().timestamp())
                 && !history.contains(timestamp)
-                && !history.isMarkedDropped(timestamp)
+                && history.droppedAt(timestamp) == Dropped.NOTHING
                 && !keyIndex.mayLackWriteAfter(version);
     }
 

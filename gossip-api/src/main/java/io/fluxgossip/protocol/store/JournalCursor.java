@@ -371,8 +371,7 @@ public final class JournalCursor implements PieceReader {
                 DormantTombstone write = new DormantTombstone(keyHash, removed.timestamp());
                 Run end = Run.end(removed.origin(), write, Math.max(replica.gcWatermark(), removed.timestamp()));
                 History history = replica.historyForSending(removed.origin());
-                endSegments.add(
-                        history != null && history.isMarkedDropped(write.timestamp()) ? end.withDroppedValues() : end);
+                endSegments.add(history == null ? end : end.withDropped(history.droppedAt(write.timestamp())));
             }
             removals.remove();
         }

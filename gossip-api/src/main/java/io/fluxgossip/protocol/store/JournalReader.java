@@ -78,7 +78,7 @@ public final class JournalReader {
         KeyIndex keyIndex = replica.keyIndex();
         if (end.hasDroppedValues()) {
             History history = keyIndex.histories().getOrCreate(end.origin());
-            history.markDropped(removed.timestamp());
+            history.markDropped(removed.timestamp(), end.dropped());
             keyIndex.histories().retireIfFinished(history);
         }
         Entry held = keyIndex.entries().findByKeyHash(removed.keyHash());

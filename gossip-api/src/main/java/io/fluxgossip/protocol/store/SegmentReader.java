@@ -242,7 +242,7 @@ final class SegmentReader {
                 collectedTombstones,
                 history.gcWatermark().forSegment(segmentAfter, segmentUpTo),
                 oversizedTimestamps,
-                segmentUpTo > history.droppedAfter() && segmentAfter < history.droppedUpTo());
+                history.droppedIn(segmentAfter, segmentUpTo));
         collectedEntries = List.of();
         oversizedTimestamps = List.of();
         collectedTombstones = List.of();

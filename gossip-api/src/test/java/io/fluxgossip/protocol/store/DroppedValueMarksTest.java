@@ -12,6 +12,7 @@ import io.fluxgossip.model.Version;
 import io.fluxgossip.protocol.context.PendingWrite;
 import io.fluxgossip.protocol.context.Update;
 import io.fluxgossip.protocol.message.Budget;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
@@ -174,8 +175,8 @@ class DroppedValueMarksTest {
         Replica events = Replica.ofEvents(TopicConfig.of("t"), new NodeId("self", 1));
         receive(events, new Run(OWNER, 0, 4, List.of()));
 
-        receive(events, new Run(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), /* hasDroppedValues= */ true));
-        receive(events, new Run(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), /* hasDroppedValues= */ true));
+        receive(events, new Run(OWNER, 0, 4, List.of(), List.of(), 0, List.of(), Dropped.OWNED));
+        receive(events, new Run(OWNER, 4, 9, List.of(), List.of(), 0, List.of(), Dropped.OWNED));
 
         assertThat(historyAt(events).droppedAfter()).isEqualTo(4);
         assertThat(historyAt(events).droppedUpTo()).isEqualTo(9);

@@ -4,6 +4,7 @@ import io.fluxgossip.model.Entry;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DormantTombstone;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class RunFormat {
     private static final int OVERSIZED = 8 << Tags.SHIFT | Tags.LENGTH;
 
     private static final int HAS_DROPPED_VALUES = 9 << Tags.SHIFT | Tags.VARINT;
+    private static final int HAS_DROPPED_EXPIRING = 10 << Tags.SHIFT | Tags.VARINT;
 
     private RunFormat() {}
 
@@ -64,6 +66,7 @@ final class RunFormat {
             out.bytes(OVERSIZED, PackedNumbers.of(run.oversized()).bytes());
         }
         out.flag(HAS_DROPPED_VALUES, run.hasDroppedValues());
+        out.flag(HAS_DROPPED_EXPIRING, run.dropped() == Dropped.EXPIRING);
     }
 
     /** Writes the deletes as one field, with a pair of key hash and timestamp for each. */
@@ -97,6 +100,7 @@ final class RunFormat {
         List<DormantTombstone> deleted = List.of();
         List<Long> oversized = List.of();
         boolean hasDroppedValues = false;
+        boolean hasDroppedExpiring = false;
         int entryCount = 0;
         int firstEntryPosition = 0;
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
@@ -116,6 +120,7 @@ final class RunFormat {
                 case GC_WATERMARK -> gcWatermark = in.timestamp("GC watermark of a run");
                 case OVERSIZED -> oversized = PackedNumbers.readWords("entries that are too large", in);
                 case HAS_DROPPED_VALUES -> hasDroppedValues = in.flag();
+                case HAS_DROPPED_EXPIRING -> hasDroppedExpiring = in.flag();
                 default -> in.skip(tag);
             }
         }
@@ -126,7 +131,16 @@ final class RunFormat {
             in.seek(firstEntryPosition);
             readEntries(after, origin, in, entries);
         }
-        return new Run(origin, after, upTo, entries, deleted, gcWatermark, oversized, hasDroppedValues);
+        Dropped kind = hasDroppedExpiring ? Dropped.EXPIRING : Dropped.OWNED;
+        return new Run(
+                origin,
+                after,
+                upTo,
+                entries,
+                deleted,
+                gcWatermark,
+                oversized,
+                hasDroppedValues ? kind : Dropped.NOTHING);
     }
 
     /** Performs the second pass. The reader must be positioned just after the tag of the first entry. */

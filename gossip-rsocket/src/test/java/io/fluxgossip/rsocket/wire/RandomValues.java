@@ -16,6 +16,7 @@ import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.DigestRequest;
 import io.fluxgossip.protocol.message.DigestResponse;
 import io.fluxgossip.protocol.message.DormantTombstone;
+import io.fluxgossip.protocol.message.Dropped;
 import io.fluxgossip.protocol.message.HashedVersion;
 import io.fluxgossip.protocol.message.HashedWrite;
 import io.fluxgossip.protocol.message.Hello;
@@ -270,7 +271,12 @@ final class RandomValues {
         }
         long upTo = flag() ? last : later(last);
         return new Run(
-                origin, after, upTo, entries, deleted(after, upTo), gcWatermark(), oversized(after, upTo), flag());
+                origin, after, upTo, entries, deleted(after, upTo), gcWatermark(), oversized(after, upTo), dropped());
+    }
+
+    private Dropped dropped() {
+        List<Dropped> all = List.of(Dropped.values());
+        return all.get(random.nextInt(all.size()));
     }
 
     private List<Long> oversized(long after, long upTo) {
