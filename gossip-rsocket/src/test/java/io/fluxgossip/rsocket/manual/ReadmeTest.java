@@ -50,7 +50,7 @@ class ReadmeTest {
     void figuresOfSpeedAreThoseOfTheBenchmarks() throws IOException {
         String measured = Files.readString(Path.of("../benchmarks/results/benchmarks.md"))
                 .split("## A cluster of (16|64) writers", -1)[1];
-        List<String> systems = List.of("flux", "serf", "scalecube", "pekko");
+        List<String> systems = List.of("flux", "flux key", "serf", "scalecube", "pekko");
         List<String[]> rows = readme.substring(readme.indexOf("## Speed"), readme.indexOf("## Modules"))
                 .lines()
                 .filter(line -> line.startsWith("| "))
