@@ -215,7 +215,7 @@ class FullNodeTest {
         TopicSpec<String, String> spec = SPEC.tombstoneTtl(ofMinutes(1));
         Topic<String, String> first = cluster.node("n1").topic(spec);
         Topic<String, String> second = cluster.node("n2").topic(spec);
-        cluster.node("n3").topic(spec.maxKeys(1));
+        cluster.node("n3").topic(spec.maxKeys(1).partial());
         Topic<String, String> crashing = cluster.node("n4").topic(spec);
         first.put("held", "v").block();
         cluster.advance(ofSeconds(2));

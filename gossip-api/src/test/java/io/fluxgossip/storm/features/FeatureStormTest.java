@@ -66,7 +66,9 @@ class FeatureStormTest {
     @Test
     @Tag("long")
     void fullMembersWithFewLinksBecomeIdle() {
-        runWithOnly(EnumSet.of(Feature.COUNTERS, Feature.LIMITS, Feature.FEW_LINKS, Feature.PARTITIONS), 24);
+        runWithOnly(
+                EnumSet.of(Feature.COUNTERS, Feature.LIMITS, Feature.PARTIAL, Feature.FEW_LINKS, Feature.PARTITIONS),
+                24);
     }
 
     private static void runWithOnly(Set<Feature> on, int seeds) {
