@@ -58,11 +58,6 @@ public final class JournalWriter {
     /** Time between two batches of writes for which no caller waits, if callers wait for theirs. */
     private static final long UNAWAITED_MILLIS = 1_000;
 
-    /** Time by which the dates of records may be too early without a rewrite. */
-    private static final long MAX_DATE_ERROR_MILLIS = 10_000;
-
-    private static final long NO_RECORD = Long.MAX_VALUE;
-
     private enum Phase {
         /** The writer of an earlier opening of the topic is not done. The records of the two must not mix. */
         AWAITING_PREVIOUS_WRITER,
@@ -112,6 +107,7 @@ public final class JournalWriter {
     private final Consumer<Boolean> storageHealthListener;
     private final JournalGate gate;
     private final RewritePolicy policy;
+    private final RecordDates dates;
 
     private Phase phase = Phase.IDLE;
 
@@ -120,9 +116,6 @@ public final class JournalWriter {
 
     /** Creates the pieces with the changes that the journal lacks. */
     private JournalCursor changeCursor;
-
-    /** The least by which the date of a record since the last rewrite was ahead of the loop's time. */
-    private long earliestDateLeadMillis = NO_RECORD;
 
     /** The generation that receives the changes. */
     private Generation changes = new Generation(0);
@@ -205,6 +198,7 @@ public final class JournalWriter {
         this.replica = core.replica(topic);
         this.fsync = Objects.requireNonNull(config.fsync());
         this.policy = new RewritePolicy(replica, allowance);
+        this.dates = new RecordDates(loop, core);
 
         this.lastAppendMillis = loop.now();
         this.storageHealthListener = storageHealthListener;
@@ -416,17 +410,8 @@ public final class JournalWriter {
 
     private boolean isRewriteDue() {
         return copyFailure == null
-                ? policy.isDue(loop.now()) || areDatesTooEarly()
+                ? policy.isDue(loop.now()) || (copy instanceof Copy.None && dates.areTooEarly())
                 : copy instanceof Copy.None && loop.now() >= nextCopyMillis;
-    }
-
-    /** Returns whether the cluster time has turned out later than the dates of records, which shorten lifetimes. */
-    private boolean areDatesTooEarly() {
-        return copy instanceof Copy.None && dateLeadMillis() - MAX_DATE_ERROR_MILLIS > earliestDateLeadMillis;
-    }
-
-    private long dateLeadMillis() {
-        return core.recordMillis(loop.now()) - loop.now();
     }
 
     /** Appends the next piece of changes. A piece that can be skipped is treated as stored at once. */
@@ -483,9 +468,7 @@ public final class JournalWriter {
 
     /** Appends a piece, and emits the bytes that it takes. */
     private Mono<Integer> store(Generation generation, State piece, boolean forceToDisk) {
-        long writtenMillis = core.recordMillis(loop.now());
-        earliestDateLeadMillis = Math.min(earliestDateLeadMillis, dateLeadMillis());
-        return journal.append(new Storage.JournalRecord(generation.number, writtenMillis, piece), forceToDisk);
+        return journal.append(new Storage.JournalRecord(generation.number, dates.next(), piece), forceToDisk);
     }
 
     /** Completes the callers that waited for a piece of changes, and continues with the next piece. */
@@ -528,7 +511,7 @@ public final class JournalWriter {
         }
         if (isRewriteDue()) {
             policy.returnLoan();
-            earliestDateLeadMillis = NO_RECORD;
+            dates.onRewriteBegun();
             otherBytes = journalBytes();
             copy = new Copy.Rewriting(new Generation(changes.number + 1), changeCursor.newCursorFromStart());
             changes = new Generation(changes.number + 2);
