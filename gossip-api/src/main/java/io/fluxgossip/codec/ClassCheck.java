@@ -19,21 +19,24 @@ final class ClassCheck {
 
     private static final String ANNOTATION = "@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)";
 
-    private final Set<String> passed = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> passed = ConcurrentHashMap.newKeySet();
 
     /** The fields in which, at any depth, no class can occur that has not passed. They are not read any more. */
-    private final Set<String> settled = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> settled = ConcurrentHashMap.newKeySet();
 
-    private static String nameOf(@Nullable Field field) {
-        return field == null ? "" : field.getDeclaringClass().getName() + "." + field.getName();
+    private static List<String> nameOf(Field field) {
+        return List.of(field.getDeclaringClass().getName(), field.getName());
     }
 
-    /** Names a class in a field. Unlike a record that is compared, a text keeps no class loader in memory. */
-    private static String placeOf(Part part, Class<?> type) {
-        return nameOf(part.field()) + " " + type.getName();
+    /** Names a class in a field. Unlike a record that is compared, a list keeps no class loader in memory. */
+    private static List<String> placeOf(Part part, Class<?> type) {
+        Field field = part.field();
+        return field == null
+                ? List.of(type.getName())
+                : List.of(field.getDeclaringClass().getName(), field.getName(), type.getName());
     }
 
-    private static String placeOf(Part part) {
+    private static List<String> placeOf(Part part) {
         return placeOf(part, part.value().getClass());
     }
 
@@ -48,7 +51,7 @@ final class ClassCheck {
             return;
         }
 
-        Set<String> copies = ObjectParts.of(copy, json.length).stream()
+        Set<List<String>> copies = ObjectParts.of(copy, json.length).stream()
                 .map(ClassCheck::placeOf)
                 .collect(Collectors.toSet());
         for (Part part : parts) {
@@ -105,7 +108,7 @@ final class ClassCheck {
                 + (type.isSealed() ? "" : " and @JsonSubTypes");
     }
 
-    private static void requireNoLoss(JsonFormat<?> format, Part part, Set<String> copies) {
+    private static void requireNoLoss(JsonFormat<?> format, Part part, Set<List<String>> copies) {
         Class<?> type = part.value().getClass();
         for (Class<?> base = type.getSuperclass(); base != null; base = base.getSuperclass()) {
             List<String> lost = copies.contains(placeOf(part, base)) ? lostProperties(format, type, base) : List.of();
