@@ -194,6 +194,65 @@ class ForgottenDeletesTest {
         assertOnlyKeptOn(spec);
     }
 
+    /** The deletes are forgotten for their number while the store is recent, or for their age. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 60", "true, 60"})
+    void distantVolumeIsRepairedBeforeItIsReadyIfDeletesWereForgotten(boolean byAge, int asyncSeconds) {
+        TopicSpec<String, String> spec = SPEC.durable()
+                .tombstoneTtl(ofHours(1))
+                .mode(asyncSeconds == 0 ? Mode.sync() : Mode.async(ofSeconds(asyncSeconds)));
+        Topic<String, String> writer =
+                cluster.latency(ofMillis(300)).topics(spec).get(0);
+        write(writer, "deleted", Put.plain());
+        write(writer, "kept", Put.plain());
+        cluster.advance(ofMinutes(5));
+        cluster.crash("n3");
+        remove(writer, "deleted");
+        cluster.advance(ofMinutes(5));
+        if (byAge) {
+            cluster.advance(ofHours(2));
+        } else {
+            forgetDeletes(writer);
+        }
+
+        Topic<String, String> restarted = cluster.restart("n3").topic(spec);
+        cluster.await(restarted.ready());
+
+        assertOnlyKeptOn(spec);
+    }
+
+    /** A new node may first ask another new one, which proves nothing, or lose its question. */
+    @Test
+    void nodesThatJoinTogetherOverALossyNetworkLearnWhatWasDeleted() {
+        TopicSpec<String, String> spec = SPEC.mode(Mode.async(ofMinutes(1)));
+        for (int seed = 1; seed <= 8; seed++) {
+            try (SimulatedCluster lossy = SimulatedCluster.of(2, seed)) {
+                Topic<String, String> writer = lossy.topics(spec).get(0);
+                write(writer, "deleted", Put.plain());
+                write(writer, "kept", Put.plain());
+                lossy.runUntilConverged();
+                lossy.partition("n2");
+                remove(writer, "deleted");
+                IntStream.range(0, 300).forEach(i -> writer.remove("other" + i).block());
+                lossy.advance(ofMinutes(20));
+                List.of("n3", "n4", "n5").forEach(name -> lossy.add(name).topic(spec));
+                lossy.partition("n2");
+                lossy.loss(0.3);
+                lossy.advance(ofMinutes(5));
+                lossy.loss(0).advance(ofMinutes(10));
+                lossy.crash("n1");
+
+                lossy.heal();
+                lossy.advance(ofMinutes(15));
+
+                assertThat(lossy.topics(spec)).as("seed " + seed).allSatisfy(topic -> {
+                    assertThat(count(topic, "deleted")).isZero();
+                    assertThat(count(topic, "kept")).isEqualTo(20);
+                });
+            }
+        }
+    }
+
     /** The new values of half of the keys are lost with n2. The old ones, which only n1 has, were never deleted. */
     @ParameterizedTest
     @ValueSource(strings = {"stays", "is replaced", "restarts"})
