@@ -30,8 +30,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B -ntp verify
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -71,15 +74,14 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      # The consumers run on each of them; the last one builds.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            25
-            21
-            17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       # promtool evaluates the alerts, and the guide's shop runs behind nginx.
       - if: matrix.stage == 'long'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus nginx

@@ -18,7 +18,7 @@ record Sources(Path directory) {
                 "-d",
                 classes.toString(),
                 "--release",
-                "17",
+                "25",
                 "-proc:none",
                 "-cp",
                 Build.jar("gossip-api").toString()));

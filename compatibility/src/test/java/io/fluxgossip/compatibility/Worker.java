@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.util.function.Tuple2;
 
@@ -52,7 +53,7 @@ final class Worker {
         topic.ready().block(LIMIT);
         System.out.println("ready");
         AtomicBoolean stopped = new AtomicBoolean();
-        CompletableFuture<Long> written = Flux.interval(Duration.ofMillis(Long.parseLong(args[2])))
+        CompletableFuture<@Nullable Long> written = Flux.interval(Duration.ofMillis(Long.parseLong(args[2])))
                 .onBackpressureBuffer()
                 .takeWhile(i -> !stopped.get())
                 .concatMap(i -> topic.put(args[0] + "/" + i, "v"))

@@ -88,6 +88,7 @@ public final class CheckedJson<T> {
      * Encodes an object that may be a key, or be compared in a set. It keeps the bytes that are written without
      * Kotlin's module, unless they are not read back.
      */
+    @SuppressWarnings("ReferenceEquality") // a format without the module returns itself
     Bytes encode(T object) {
         JsonFormat<T> withModule = format.withKotlinModule();
         if (isStrict || withModule == format) {

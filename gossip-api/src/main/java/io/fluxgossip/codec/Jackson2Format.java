@@ -185,6 +185,7 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a mapper is recognized by its identity
     public JsonFormat<T> withKotlinModule() {
         return mapper == reader ? this : new Jackson2Format<>(reader, reader, rawType);
     }

@@ -36,6 +36,7 @@ import tools.jackson.databind.type.TypeFactory;
  *
  * @param reader the mapper, or a copy with Kotlin's module, whose presence must not change the bytes of keys
  */
+@SuppressWarnings("ReferenceEquality") // a mapper is recognized by its identity
 public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaType type) implements JsonFormat<T> {
 
     private static final PerClass<JsonMapper> STANDARD =

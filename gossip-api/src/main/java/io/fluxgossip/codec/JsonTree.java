@@ -100,36 +100,25 @@ public record JsonTree(TokenStreamFactory syntax) {
     }
 
     private static void write(Object tree, JsonGenerator out) {
-        if (tree instanceof Properties object) {
-            out.writeStartObject();
-            object.values.forEach((name, value) -> write(value, out.writeName(name)));
-            out.writeEndObject();
-        } else if (tree instanceof Elements array) {
-            out.writeStartArray();
-            array.values.forEach(element -> write(element, out));
-            out.writeEndArray();
-        } else if (tree instanceof Number number) {
-            write(number, out);
-        } else if (tree instanceof String text) {
-            out.writeString(text);
-        } else if (tree instanceof Bytes binary) {
-            out.writeBinary(binary.toArray());
-        } else if (tree instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else {
-            out.writeNull();
-        }
-    }
-
-    private static void write(Number number, JsonGenerator out) {
-        if (number instanceof BigDecimal decimal) {
-            out.writeNumber(decimal);
-        } else if (number instanceof BigInteger large && large.bitLength() >= Long.SIZE) {
-            out.writeNumber(large);
-        } else if (number instanceof BigInteger) {
-            out.writeNumber(number.longValue());
-        } else {
-            out.writeNumber(number.doubleValue());
+        switch (tree) {
+            case Properties object -> {
+                out.writeStartObject();
+                object.values.forEach((name, value) -> write(value, out.writeName(name)));
+                out.writeEndObject();
+            }
+            case Elements array -> {
+                out.writeStartArray();
+                array.values.forEach(element -> write(element, out));
+                out.writeEndArray();
+            }
+            case BigDecimal decimal -> out.writeNumber(decimal);
+            case BigInteger large when large.bitLength() >= Long.SIZE -> out.writeNumber(large);
+            case BigInteger small -> out.writeNumber(small.longValue());
+            case Number number -> out.writeNumber(number.doubleValue());
+            case String text -> out.writeString(text);
+            case Bytes binary -> out.writeBinary(binary.toArray());
+            case Boolean flag -> out.writeBoolean(flag);
+            default -> out.writeNull();
         }
     }
 }

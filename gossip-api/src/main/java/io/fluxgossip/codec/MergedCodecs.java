@@ -19,7 +19,7 @@ public final class MergedCodecs {
     private MergedCodecs() {}
 
     /** A codec that only decodes, for values that result from merging and are never written as a whole. */
-    private interface Reading<T> extends Codec<T> {
+    interface Reading<T> extends Codec<T> {
 
         @Override
         default Bytes encode(T merged) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * only an id, and such objects may be nested in others. So two values are the same only if they are equal and their
  * fields are the same as well. In doubt a value has changed: a repeated element does less harm than a missing one.
  */
+@SuppressWarnings("ReferenceEquality") // the same object needs no comparison of its content
 public final class SameContent {
 
     /** Number of nested objects beyond which values are considered different, so that the stack cannot overflow. */

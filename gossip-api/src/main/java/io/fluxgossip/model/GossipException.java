@@ -28,7 +28,7 @@ public abstract class GossipException extends RuntimeException {
     /** Why something failed, by its innermost cause, in words for people. */
     public static String reasonOf(Throwable failure) {
         Throwable root = failure;
-        while (root.getCause() != null && root.getCause() != root) {
+        while (root.getCause() != null) {
             root = root.getCause();
         }
         if (root instanceof UnresolvedAddressException) {

@@ -16,7 +16,11 @@ final class ExitHook {
     ExitHook(Engine engine) {
         this.engine = engine;
         this.thread = new Thread(
-                null, this::run, "gossip-" + engine.id().name() + "-exit", 0, /* inheritThreadLocals= */ false);
+                null,
+                this::run,
+                "gossip-" + engine.id().name() + "-exit",
+                0,
+                /* inheritInheritableThreadLocals= */ false);
     }
 
     /** Does nothing in virtual time, which would not pass. */

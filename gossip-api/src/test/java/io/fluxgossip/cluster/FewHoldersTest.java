@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +81,7 @@ class FewHoldersTest {
             for (int i = 0; i < 20; i++) {
                 Topic<String, String> late =
                         cluster.nodes().get(20 + i).topic(spec("tenant" + i).mode(mode));
-                CompletableFuture<Map<String, String>> atReady =
+                CompletableFuture<@Nullable Map<String, String>> atReady =
                         late.ready().then(Mono.fromSupplier(late::snapshot)).toFuture();
                 late.putIfAbsent("plan", "free").subscribe();
                 cluster.advance(Duration.ofMillis(500));

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,7 +205,7 @@ class ThinLineTest {
         int keys = 2 * VALUES_PER_SECOND;
         write(writer, keys, 3, 3);
         Topic<String, byte[]> far = joinFar(spec("t", mode));
-        CompletableFuture<Integer> sizeWhenReady =
+        CompletableFuture<@Nullable Integer> sizeWhenReady =
                 far.ready().then(Mono.fromSupplier(far::size)).toFuture();
         write(writer, keys, 3, 15);
         assertThat(sizeWhenReady).isCompletedWithValue(keys + 1);
@@ -363,7 +364,8 @@ class ThinLineTest {
         List<Topic<String, byte[]>> writers = cluster.topics(spec("t", "sync"));
         write(writers, 441, 3, 2);
 
-        CompletableFuture<Void> ready = joinFar(spec("t", "sync")).ready().toFuture();
+        CompletableFuture<@Nullable Void> ready =
+                joinFar(spec("t", "sync")).ready().toFuture();
         write(writers, 441, 3, 35);
 
         assertThat(ready).isCompleted();

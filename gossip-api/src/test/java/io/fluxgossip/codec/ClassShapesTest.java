@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,7 +243,7 @@ class ClassShapesTest {
                         open(cluster.node("n1"), Jackson2Format.standard(shape.getClass())),
                         open(cluster.node("n2"), Jackson3Format.standard(shape.getClass())));
                 Topic<Object, Object> reader = topics.get(1 - writer);
-                CompletableFuture<LiveMap<Object, Object>> view =
+                CompletableFuture<@Nullable LiveMap<Object, Object>> view =
                         reader.view().keep().toFuture();
                 topics.get(writer).put(shape, shape).block();
                 cluster.advance(ofSeconds(1));

@@ -42,7 +42,7 @@ class JsonCodecTest {
     /** A value of an application. */
     record Flag(boolean on) {}
 
-    private record Example<T>(Class<T> type, T value) {
+    record Example<T>(Class<T> type, T value) {
         Bytes strict() {
             return Codec.strictJson(type).encode(value);
         }

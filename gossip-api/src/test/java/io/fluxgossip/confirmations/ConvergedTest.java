@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,7 +124,7 @@ class ConvergedTest {
         Topic<String, String> topic = cluster.node("n1").topic(SPEC);
         cluster.node("n2").topic(SPEC);
         cluster.node("n3").topic(SPEC);
-        CompletableFuture<Version> held =
+        CompletableFuture<@Nullable Version> held =
                 topic.put("a", "1", Put.heldBy(Ack.holders(), ofSeconds(1))).toFuture();
         List<List<Map<String, String>>> met = Stream.of(
                         Ack.holders(),
@@ -325,11 +326,11 @@ class ConvergedTest {
             three.advance(ofSeconds(5));
             Mono<Version> write = writer.put("k", "v", Put.heldBy(Ack.holders(), ofSeconds(60)));
             three.crash("n3");
-            CompletableFuture<Version> first = write.toFuture();
+            CompletableFuture<@Nullable Version> first = write.toFuture();
             three.runUntil(first::isDone);
             assertThat(first).isCompleted();
             three.crash("n2");
-            CompletableFuture<Version> alone = write.toFuture();
+            CompletableFuture<@Nullable Version> alone = write.toFuture();
             three.runUntil(alone::isDone);
             assertThat(alone).isCompletedExceptionally();
         }

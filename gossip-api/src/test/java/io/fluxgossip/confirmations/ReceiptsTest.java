@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,13 +52,15 @@ class ReceiptsTest {
     }
 
     private Held held(Topic<String, String> topic, Version version, Ack wanted) {
-        CompletableFuture<Held> held = topic.whenHeldBy(version, wanted, WITHIN).toFuture();
+        CompletableFuture<@Nullable Held> held =
+                topic.whenHeldBy(version, wanted, WITHIN).toFuture();
         cluster.runUntil(held::isDone);
         return held.join();
     }
 
     private Held notHeld(Topic<String, String> topic, Version version, Ack wanted) {
-        CompletableFuture<Held> held = topic.whenHeldBy(version, wanted, WITHIN).toFuture();
+        CompletableFuture<@Nullable Held> held =
+                topic.whenHeldBy(version, wanted, WITHIN).toFuture();
         cluster.runUntil(held::isDone);
         Held[] why = new Held[1];
         assertThatThrownBy(held::join)
@@ -151,9 +154,9 @@ class ReceiptsTest {
         List<Topic<String, String>> topics = cluster.topics(SPEC.mode(Mode.async(Duration.ofSeconds(1))));
         cluster.runUntilConverged();
         Version version = put(topics.get(0), "k");
-        CompletableFuture<Explanation> last =
+        CompletableFuture<@Nullable Explanation> last =
                 topics.get(0).explain(version).last().toFuture();
-        CompletableFuture<Explanation> first =
+        CompletableFuture<@Nullable Explanation> first =
                 topics.get(0).explain(version).next().toFuture();
         cluster.runUntil(last::isDone);
         assertThat(last.join().isHeldByAll()).isTrue();
@@ -200,7 +203,7 @@ class ReceiptsTest {
     /** Waits for a write, while n2 departs before it can confirm. The cuts end 30 s later. */
     private Held heldAfterDeparture(Topic<String, String> topic, Ack wanted, Runnable departure) {
         cluster.pause("n2", Duration.ofMillis(100));
-        CompletableFuture<Held> held = topic.whenHeldBy(put(topic, "k"), wanted, Duration.ofMinutes(2))
+        CompletableFuture<@Nullable Held> held = topic.whenHeldBy(put(topic, "k"), wanted, Duration.ofMinutes(2))
                 .onErrorResume(NotHeldException.class, failure -> Mono.just(failure.held()))
                 .toFuture();
         departure.run();

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,7 +66,7 @@ class SupersededWritesTest {
 
     /** Returns the flag of each topic at the moment when a call completes. */
     private static List<String> flagsAfter(SimulatedCluster cluster, Mono<?> call, List<Topic<String, String>> topics) {
-        CompletableFuture<List<String>> flags = call.then(Mono.fromSupplier(() -> topics.stream()
+        CompletableFuture<@Nullable List<String>> flags = call.then(Mono.fromSupplier(() -> topics.stream()
                         .map(topic -> String.valueOf(topic.get("flag")))
                         .toList()))
                 .toFuture();
@@ -123,7 +124,7 @@ class SupersededWritesTest {
                 writer.put("flag", "first").block();
                 cluster.advance(ofSeconds(10));
                 Topic<String, String> late = cluster.node("n2").topic(SPEC);
-                CompletableFuture<Boolean> hasFlag = late.ready()
+                CompletableFuture<@Nullable Boolean> hasFlag = late.ready()
                         .then(Mono.fromSupplier(() -> late.containsKey("flag")))
                         .toFuture();
                 cluster.advance(ofMillis(5L * delay));
@@ -162,7 +163,7 @@ class SupersededWritesTest {
             Topic<String, String> writer = cluster.node("n1").topic(SPEC);
             cluster.node("n2").topic(SPEC.maxEntryBytes(64));
             cluster.advance(ofSeconds(5));
-            CompletableFuture<Version> held =
+            CompletableFuture<@Nullable Version> held =
                     writer.put("flag", "small", Put.heldBy(Ack.all(), LIMIT)).toFuture();
             writer.put("flag", "large".repeat(100)).block();
             cluster.advance(ofSeconds(5));

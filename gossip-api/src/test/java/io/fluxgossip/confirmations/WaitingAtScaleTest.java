@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +65,7 @@ class WaitingAtScaleTest {
                     cluster.topics(TopicSpec.of("t", Codec.utf8(), counting)).get(0);
             topic.putAll(Flux.range(0, 2_000).map(i -> Map.entry("k" + i, "old")))
                     .block();
-            CompletableFuture<Snapshot<String, String>> barrier =
+            CompletableFuture<@Nullable Snapshot<String, String>> barrier =
                     topic.put("k1", "new").then(topic.converged().next()).toFuture();
             cluster.runUntil(barrier::isDone);
             topic.put("k1", "later").block();

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,7 +68,7 @@ class ClockStepTest {
             two.setClock("n1", Duration.ZERO);
             two.advance(Duration.ofSeconds(20));
 
-            CompletableFuture<Held> held =
+            CompletableFuture<@Nullable Held> held =
                     topic.whenHeldBy(first, Ack.all(), Duration.ofSeconds(5)).toFuture();
             two.advance(Duration.ofSeconds(1));
 
@@ -127,7 +128,7 @@ class ClockStepTest {
             two.setClock("n2", Duration.ZERO);
             two.advance(ofMinutes(2));
 
-            CompletableFuture<Held> held =
+            CompletableFuture<@Nullable Held> held =
                     topic.whenHeldBy(first, Ack.all(), ofSeconds(5)).toFuture();
             two.advance(ofSeconds(1));
 

@@ -12,6 +12,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -35,7 +36,7 @@ class ClosingCostsTest {
             cluster.advance(ofSeconds(15));
 
             long before = Allocations.soFar();
-            CompletableFuture<Void> closed =
+            CompletableFuture<@Nullable Void> closed =
                     Mono.when(rooms.stream().map(Topic::leave).toList()).toFuture();
             cluster.runUntil(closed::isDone);
             assertThat(closed).isCompleted();

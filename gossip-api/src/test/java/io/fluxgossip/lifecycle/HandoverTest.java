@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -336,13 +337,13 @@ class HandoverTest {
             backlog.blockLast();
             two.advance(Duration.ofSeconds(5));
             Mono<Integer> received = Mono.fromSupplier(two.node("n2").topic(spec)::size);
-            CompletableFuture<Integer> whenReady =
+            CompletableFuture<@Nullable Integer> whenReady =
                     two.node("n2").topic(spec).ready().then(received).toFuture();
             two.runUntil(whenReady::isDone);
             assertThat(whenReady).isCompletedWithValue(300);
             backlog.blockLast();
             two.loss(0.1);
-            CompletableFuture<Integer> whenLeft =
+            CompletableFuture<@Nullable Integer> whenLeft =
                     two.node("n1").leave(Duration.ofMinutes(2)).then(received).toFuture();
             two.runUntil(whenLeft::isDone);
             assertThat(whenLeft).isCompletedWithValue(600);

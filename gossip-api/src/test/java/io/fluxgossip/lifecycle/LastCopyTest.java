@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +85,7 @@ class LastCopyTest {
         GossipNode job = startJob("worker");
         cluster.cutSilently("worker", "n3");
 
-        CompletableFuture<Void> left = job.topic(ORDERS)
+        CompletableFuture<@Nullable Void> left = job.topic(ORDERS)
                 .put("17", "paid")
                 .then(job.leave(ofSeconds(2)))
                 .toFuture();
@@ -139,7 +140,7 @@ class LastCopyTest {
     @Test
     void deleteAndEventWaitForTheOnlyHolderWhileItIsDisconnected() {
         EventSpec<String> spec = TopicSpec.events("progress", Codec.utf8());
-        CompletableFuture<String> event =
+        CompletableFuture<@Nullable String> event =
                 cluster.node("n3").topic(spec).payloads().next().toFuture();
         GossipNode node = cluster.node("n1");
         node.topic(spec);
@@ -331,7 +332,8 @@ class LastCopyTest {
         cluster.advance(ofMillis(50));
         cluster.crash("n2");
 
-        CompletableFuture<Void> left = cluster.node("n1").leave(ofSeconds(30)).toFuture();
+        CompletableFuture<@Nullable Void> left =
+                cluster.node("n1").leave(ofSeconds(30)).toFuture();
         cluster.advance(ofSeconds(5));
         if (heals) {
             cluster.heal();
@@ -457,7 +459,8 @@ class LastCopyTest {
                 .subscribe();
         cluster.advance(ofSeconds(2));
 
-        CompletableFuture<Void> left = cluster.node("n1").leave(ofSeconds(30)).toFuture();
+        CompletableFuture<@Nullable Void> left =
+                cluster.node("n1").leave(ofSeconds(30)).toFuture();
         for (int interruption = 0; interruption < 5 && !left.isDone(); interruption++) {
             cluster.advance(ofSeconds(4));
             cluster.cut(List.of("n1"), List.of("n3"));
@@ -543,7 +546,8 @@ class LastCopyTest {
             Topic<String, String> reopened = four.node("n3").topic(last);
             four.advance(ofSeconds(cutSeconds));
 
-            CompletableFuture<Void> left = four.node("n1").leave(ofSeconds(30)).toFuture();
+            CompletableFuture<@Nullable Void> left =
+                    four.node("n1").leave(ofSeconds(30)).toFuture();
             four.advance(ofSeconds(8));
             four.heal();
             four.runUntil(left::isDone);
@@ -566,7 +570,8 @@ class LastCopyTest {
             List<Message> messages = new ArrayList<>();
             Access.parts(ten, ClusterHooks.class).onMessage((from, to, message) -> messages.add(message));
 
-            CompletableFuture<Void> left = ten.node("n1").leave(ofSeconds(30)).toFuture();
+            CompletableFuture<@Nullable Void> left =
+                    ten.node("n1").leave(ofSeconds(30)).toFuture();
 
             assertThat(ten.runUntil(left::isDone)).isLessThan(ofSeconds(11));
             assertThat(left).isCompleted();

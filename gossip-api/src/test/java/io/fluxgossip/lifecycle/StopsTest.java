@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,7 +107,7 @@ class StopsTest {
     @ValueSource(booleans = {true, false})
     void leaveOutlastsAnOutageOfTwelveSeconds(boolean isOfTopic) {
         List<Topic<String, String>> topics = cluster.topics(ORDERS);
-        CompletableFuture<Void> left = leaveDuringAnOutage(topics.get(0), isOfTopic);
+        CompletableFuture<@Nullable Void> left = leaveDuringAnOutage(topics.get(0), isOfTopic);
         cluster.advance(ofSeconds(12));
         cluster.heal();
         timeOf(left);
@@ -119,7 +120,7 @@ class StopsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void leaveDuringALongerOutageFailsAndNamesTopicAndMembers(boolean isOfTopic) {
-        CompletableFuture<Void> left =
+        CompletableFuture<@Nullable Void> left =
                 leaveDuringAnOutage(cluster.topics(ORDERS).get(0), isOfTopic);
 
         assertThat(timeOf(left)).isBetween(ofSeconds(15), ofSeconds(17));
@@ -129,7 +130,7 @@ class StopsTest {
                 .hasMessageContainingAll("has not completed its handover", "orders", "n2", "n3");
     }
 
-    private CompletableFuture<Void> leaveDuringAnOutage(Topic<String, String> topic, boolean isOfTopic) {
+    private CompletableFuture<@Nullable Void> leaveDuringAnOutage(Topic<String, String> topic, boolean isOfTopic) {
         cluster.advance(ofSeconds(15));
         cluster.partition("n1");
         write(topic, 100);
@@ -145,7 +146,7 @@ class StopsTest {
         cluster.crash("n1");
         cluster.advance(ofSeconds(secondsAfterTheCrash));
 
-        CompletableFuture<Void> left = cluster.node("n2").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n2").leave().toFuture();
         cluster.advance(ofSeconds(8 - secondsAfterTheCrash));
         Topic<String, String> restarted = cluster.restart("n1").topic(ORDERS);
         timeOf(left);
@@ -165,7 +166,7 @@ class StopsTest {
         cluster.advance(ofSeconds(30));
         write(topic, writesAgain ? 1 : 0);
 
-        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n1").leave().toFuture();
 
         assertThat(timeOf(left).toSeconds()).isEqualTo(writesAgain ? 15 : 0);
         assertThat(left.isCompletedExceptionally()).isEqualTo(writesAgain);
@@ -180,7 +181,7 @@ class StopsTest {
         cluster.advance(ofSeconds(5));
         write(topic, 100);
 
-        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n1").leave().toFuture();
 
         assertThat(timeOf(left)).isLessThan(ofSeconds(1));
         assertThat(left).isCompleted();
@@ -201,7 +202,7 @@ class StopsTest {
         }
         cluster.advance(ofSeconds(5));
 
-        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n1").leave().toFuture();
         timeOf(left);
 
         assertThat(left).isCompleted();
@@ -221,7 +222,7 @@ class StopsTest {
         write(topic, 1);
         cluster.advance(ofSeconds(30));
 
-        CompletableFuture<Void> left = topic.leave().toFuture();
+        CompletableFuture<@Nullable Void> left = topic.leave().toFuture();
 
         assertThat(timeOf(left)).isLessThan(ofSeconds(1));
         assertThat(left).isCompleted();
@@ -275,7 +276,7 @@ class StopsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void leaveThatIsCutShortByDisposeFailsIfItLosesWrites(boolean isOfTopic) {
-        CompletableFuture<Void> left =
+        CompletableFuture<@Nullable Void> left =
                 leaveDuringAnOutage(cluster.topics(ORDERS).get(0), isOfTopic);
         cluster.advance(ofSeconds(1));
 
@@ -294,7 +295,7 @@ class StopsTest {
         cluster.advance(ofSeconds(15));
         cluster.cutSilently(List.of("n3"), List.of("n1", "n2"));
         write(topic, 100);
-        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n1").leave().toFuture();
         cluster.advance(ofMillis(500));
         assertThat(left).isNotDone();
 
@@ -315,7 +316,7 @@ class StopsTest {
         cluster.advance(ofSeconds(30));
         cluster.cutSilently(List.of("n1"), List.of("n2", "n3"));
         write(topic, 1);
-        CompletableFuture<Void> left = cluster.node("n1").leave().toFuture();
+        CompletableFuture<@Nullable Void> left = cluster.node("n1").leave().toFuture();
 
         cluster.node("n1").dispose();
 

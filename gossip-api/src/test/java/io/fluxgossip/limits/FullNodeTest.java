@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class FullNodeTest {
     }
 
     private boolean becomesReady(Topic<?, ?> topic) {
-        CompletableFuture<Void> ready = topic.ready().toFuture();
+        CompletableFuture<@Nullable Void> ready = topic.ready().toFuture();
         cluster.advance(ofMinutes(2));
         return ready.isDone() && !ready.isCompletedExceptionally();
     }
@@ -353,7 +354,7 @@ class FullNodeTest {
                     .forEach(i -> next.topic(TopicSpec.of("flags" + i, Codec.utf8(), Codec.utf8())));
             own.advance(ofSeconds(5));
             Topic<String, String> copy = next.topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()));
-            CompletableFuture<Void> ready = next.ready().toFuture();
+            CompletableFuture<@Nullable Void> ready = next.ready().toFuture();
             own.advance(ofSeconds(5));
 
             assertThat(ready).isCompleted();
@@ -382,7 +383,7 @@ class FullNodeTest {
 
             Topic<String, String> small = own.add("n3").topic(spec.maxKeys(1));
             own.advance(ofSeconds(10));
-            CompletableFuture<Void> ready = small.ready().toFuture();
+            CompletableFuture<@Nullable Void> ready = small.ready().toFuture();
             own.advance(ofMinutes(2));
 
             assertThat(ready).isNotDone();

@@ -109,7 +109,7 @@ class OverloadTest {
     @Test
     void callerThatMayBlockIsNotParkedBelowTheLimit() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long caller = Thread.currentThread().getId();
+        long caller = Thread.currentThread().threadId();
         long waitsBefore = threads.getThreadInfo(caller).getWaitedCount();
 
         IntStream.range(0, 10_000).forEach(call -> topic.put("k", "v").subscribe());

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
@@ -53,7 +54,7 @@ class QuietTopicTest {
     private int writesBeforeFirstElementOf(Mono<?> before, Publisher<?> stream) {
         Mono<Void> flood = Mono.fromRunnable(() -> IntStream.range(0, FLOOD)
                 .forEach(key -> flooded.put("k" + key, "v").subscribe()));
-        CompletableFuture<Integer> applied = flooded.changes(
+        CompletableFuture<@Nullable Integer> applied = flooded.changes(
                         Watch.keys("trigger").updatesOnly())
                 .next()
                 .doOnNext(change -> before.subscribe())

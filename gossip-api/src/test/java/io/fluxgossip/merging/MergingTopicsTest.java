@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
@@ -124,7 +125,6 @@ class MergingTopicsTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // on JDK 25, NullAway misses the nullable types of the lambda for update
     void siblingsRemainUntilCausallyLaterWrite() {
         List<SiblingsTopic<String, String>> carts = cluster.topics(CARTS);
         cutAndHeal(() -> {
@@ -192,7 +192,7 @@ class MergingTopicsTest {
         cluster.topics(HITS.owned()).forEach(topic -> topic.add("here", 1).block());
         for (int i = 0; i < 3; i++) {
             CounterTopic<String> leaving = cluster.node("n3").topic(HITS.owned());
-            CompletableFuture<Void> left = leaving.leave().toFuture();
+            CompletableFuture<@Nullable Void> left = leaving.leave().toFuture();
             cluster.runUntil(left::isDone);
             cluster.node("n3").topic(HITS.owned()).add("here", 1).block();
             cluster.runUntil(() -> cluster.topics(HITS.owned()).stream().allMatch(topic -> topic.get("here") == 3));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,7 +247,8 @@ class OvertakenReplacementTest {
                         .next()
                         .then();
         };
-        CompletableFuture<Boolean> isShown = ended.then(Mono.fromCallable(() -> restarted.containsKey("user-0")))
+        CompletableFuture<@Nullable Boolean> isShown = ended.then(
+                        Mono.fromCallable(() -> restarted.containsKey("user-0")))
                 .toFuture();
         cluster.runUntil(isShown::isDone);
 
@@ -263,7 +265,7 @@ class OvertakenReplacementTest {
         cluster.advance(ofSeconds(2));
         assertThat(restarted.containsKey("user-0")).isFalse();
 
-        CompletableFuture<Version> ofRemoved =
+        CompletableFuture<@Nullable Version> ofRemoved =
                 restarted.update("user-0", held -> "seen " + held).toFuture();
         CompletableFuture<?> others = Mono.when(
                         restarted.update("user-1", held -> "seen"),
@@ -296,7 +298,7 @@ class OvertakenReplacementTest {
         cluster.advance(ofSeconds(5));
 
         SiblingsTopic<String, String> restarted = cluster.restart("n3").topic(SESSIONS.durable());
-        CompletableFuture<List<String>> whenReady = restarted
+        CompletableFuture<@Nullable List<String>> whenReady = restarted
                 .ready()
                 .then(Mono.fromCallable(() -> Objects.requireNonNullElse(restarted.get("old"), List.<String>of())))
                 .toFuture();

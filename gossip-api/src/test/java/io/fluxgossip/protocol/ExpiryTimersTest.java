@@ -49,7 +49,8 @@ class ExpiryTimersTest {
         put("long", DAY_MILLIS);
         for (int i = 0; i < 1_000; i++) {
             put("short", 1_000);
-            Timer next = armed.stream().min(Comparator.comparing(Timer::number)).orElseThrow();
+            Timer next =
+                    armed.stream().min(Comparator.comparingLong(Timer::number)).orElseThrow();
             armed.remove(next);
             now = next.number();
             recordExpiryTimers(core.fired(now, next));

@@ -25,6 +25,7 @@ import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +66,7 @@ class DistantHoldersTest {
             GossipNode seed = cluster.add("seed");
             writeOnEach(cluster, holders);
 
-            CompletableFuture<Integer> keys =
+            CompletableFuture<@Nullable Integer> keys =
                     keysWhenReady(cluster.add("new", through(seed)).topic(RARE)).toFuture();
 
             cluster.runUntil(keys::isDone);
@@ -81,11 +82,11 @@ class DistantHoldersTest {
             cluster.node("n2").topic(SPEC).put("of n2", "v").block();
             cluster.node("n3").topic(SPEC).put("of n3", "v").block();
             GossipNode first = cluster.add("a", through(cluster.node("n1")));
-            CompletableFuture<Integer> ofFirst =
+            CompletableFuture<@Nullable Integer> ofFirst =
                     keysWhenReady(first.topic(SPEC)).toFuture();
             cluster.advance(ofMillis(millisApart));
             Seeds both = Seeds.fixed(first.address(), cluster.node("n1").address());
-            CompletableFuture<Integer> ofSecond = keysWhenReady(
+            CompletableFuture<@Nullable Integer> ofSecond = keysWhenReady(
                             cluster.add("b", node -> node.seeds(both)).topic(SPEC))
                     .toFuture();
 
@@ -140,7 +141,7 @@ class DistantHoldersTest {
             GossipNode observer = cluster.add("new", NodeSpec::observer);
             cluster.cutSilently(List.of("new"), List.of("n2", "n3", "n4"));
 
-            CompletableFuture<Integer> keys = observer.topicsOfMembers()
+            CompletableFuture<@Nullable Integer> keys = observer.topicsOfMembers()
                     .then(Mono.defer(() -> keysWhenReady(observer.topic(SPEC))))
                     .toFuture();
 
@@ -185,7 +186,7 @@ class DistantHoldersTest {
             GossipNode observer =
                     cluster.add("o", node -> through(cluster.node("n3")).apply(node.observer()));
 
-            CompletableFuture<List<MemberTopics.Status>> answers = observer.topicsOfMembers()
+            CompletableFuture<@Nullable List<MemberTopics.Status>> answers = observer.topicsOfMembers()
                     .map(MemberTopics::status)
                     .collectList()
                     .toFuture();

@@ -79,7 +79,7 @@ class NewNodesTest {
     }
 
     /** What the first lookup of the seeds emits. */
-    private enum FirstResult {
+    enum FirstResult {
         SEEDS,
         NOTHING,
         EMPTY_LIST

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,7 +159,7 @@ class ShardsTest {
         GossipNode node = cluster.node("n1");
         Topic<String, String> rows = node.topic(SPEC);
         rows.put("a", "1").block();
-        CompletableFuture<Void> end = node.shards("job")
+        CompletableFuture<@Nullable Void> end = node.shards("job")
                 .run(
                         rows.view().mapValues((key, value) -> Integer.valueOf(value)),
                         (key, value, stop) -> logged(node, stop))
@@ -350,7 +351,7 @@ class ShardsTest {
             rows.putAll(Flux.range(0, 1_100).map(i -> Map.entry("k" + i, "v"))).block(ofSeconds(30));
             CompletableFuture<Void> allThreadsBlock = new CompletableFuture<>();
             AtomicInteger started = new AtomicInteger();
-            CompletableFuture<Void> end = node.shards("job")
+            CompletableFuture<@Nullable Void> end = node.shards("job")
                     .stopWithin(Duration.ofHours(1))
                     .run(rows.view(), (key, value, stop) -> {
                         if (started.incrementAndGet() == 1_000) {
@@ -552,7 +553,7 @@ class ShardsTest {
         join.accept(cluster.node("n5"));
         cluster.advance(ofSeconds(10));
         assertThat(started.values()).containsOnly("n5").hasSizeBetween(rowCount / 10, (int) (1.3 * rowCount / 5));
-        CompletableFuture<Map<String, String>> holders = cluster.node("n1")
+        CompletableFuture<@Nullable Map<String, String>> holders = cluster.node("n1")
                 .shards("job")
                 .holders(rows.view())
                 .states()

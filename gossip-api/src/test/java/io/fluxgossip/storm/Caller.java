@@ -32,7 +32,6 @@ record Caller(NodeRun self, SplittableRandom random, LifecycleChecks checks) {
     }
 
     /** Changes a leased value, if there is one. */
-    @SuppressWarnings("NullAway") // the compiler of Java 17 does not read the annotations of compiled type arguments
     Publisher<Version> prolong() {
         return topic().update(leased(), value -> value == null ? null : value + "+");
     }

@@ -68,7 +68,7 @@ final class EventChecks {
     }
 
     /** An event topic on one node, from opening to closing. */
-    private static final class Opening {
+    static final class Opening {
         private final int index;
         private final List<Sent> sent = new ArrayList<>();
 

@@ -33,7 +33,6 @@ enum LifecycleCall {
     PUT_OWNED(false, by -> by.topic().put("owned by " + by.self().name(), by.value(), Put.owned())),
     PUT_IF_ABSENT(false, by -> by.checks().absent(by.self(), by.defaultKey())),
     PUT_IF_VERSION(false, by -> by.topic().put("shared", by.value(), Put.ifVersion(by.version()))),
-    @SuppressWarnings("NullAway") // on JDK 25 it misses the nullable types of a lambda for update
     UPDATE(
             false,
             by -> by.topic().update("counter", value -> String.valueOf(value).length() + by.value())),

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -113,7 +114,7 @@ class BlockingSubscribersTest {
         topic.ready().block(LIMIT);
         Version version = topic.put("k", "v").blockOptional(LIMIT).orElseThrow();
         one.schedule(() -> await(end));
-        CompletableFuture<Held> held =
+        CompletableFuture<@Nullable Held> held =
                 topic.whenHeldBy(version, Ack.all(), Duration.ofSeconds(1)).toFuture();
         time.advanceTimeBy(Duration.ofSeconds(2));
         end.countDown();

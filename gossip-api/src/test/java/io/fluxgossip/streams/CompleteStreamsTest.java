@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,7 +145,8 @@ class CompleteStreamsTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1)) {
             Topic<String, String> topic = cluster.topics(SPEC).get(0);
             Sinks.Many<Map<String, String>> source = Sinks.many().unicast().onBackpressureBuffer();
-            CompletableFuture<Void> mirror = topic.mirrorMaps(source.asFlux()).toFuture();
+            CompletableFuture<@Nullable Void> mirror =
+                    topic.mirrorMaps(source.asFlux()).toFuture();
             cluster.runUntilConverged();
 
             cluster.node("n1").completeStreams();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,7 +115,8 @@ class DecodingCostsTest {
         Flux<Snapshot<Integer, String>> converged =
                 topic.converged(Ack.holders().orAlone());
         converged.subscribe();
-        CompletableFuture<Snapshot<Integer, String>> early = converged.next().toFuture();
+        CompletableFuture<@Nullable Snapshot<Integer, String>> early =
+                converged.next().toFuture();
         settle();
 
         topic.put(7, "new").then(topic.remove(8)).then(topic.put(100, "new")).block();

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -118,7 +119,7 @@ class EarlyWritesTest {
             cluster.runUntil(checked.ready().toFuture()::isDone);
             Topic<String, String> unchecked = node.topic(TEXTS);
             // Within the loop, a write does not advance the time.
-            CompletableFuture<Tuple2<Version, Version>> versions = checked.changes(
+            CompletableFuture<@Nullable Tuple2<Version, Version>> versions = checked.changes(
                             Watch.keys("trigger").updatesOnly())
                     .next()
                     .flatMap(change -> Mono.zip(unchecked.put("first", "v"), checked.put("second", "v")))
@@ -207,7 +208,7 @@ class EarlyWritesTest {
             Topic<String, String> texts = node.topic(TEXTS);
             // No member holds this topic, so its check ends first.
             SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
-            CompletableFuture<Tuple2<Integer, List<String>>> whenReady = Mono.zip(
+            CompletableFuture<@Nullable Tuple2<Integer, List<String>>> whenReady = Mono.zip(
                             texts.ready().then(Mono.fromSupplier(texts::size)),
                             siblings.ready().then(Mono.fromSupplier(() -> siblings.get("k"))))
                     .toFuture();
@@ -329,9 +330,9 @@ class EarlyWritesTest {
         @Test
         void writesAreAppliedAtTheDeadline() {
             Topic<String, String> unchecked = node.topic(OTHER);
-            CompletableFuture<Version> first = unchecked.put("k", "v").toFuture();
+            CompletableFuture<@Nullable Version> first = unchecked.put("k", "v").toFuture();
 
-            CompletableFuture<Version> second = topic.put("k", "v").toFuture();
+            CompletableFuture<@Nullable Version> second = topic.put("k", "v").toFuture();
 
             time.advanceTimeBy(ofMillis(9_999));
             assertThat(List.of(topic.size(), unchecked.size())).containsOnly(0);
@@ -343,7 +344,7 @@ class EarlyWritesTest {
         @Test
         void cancelledWriteIsNotAppliedAndDelaysNoOther() {
             topic.put("cancelled", "v").subscribe().dispose();
-            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+            CompletableFuture<@Nullable Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 
@@ -355,7 +356,7 @@ class EarlyWritesTest {
         void putAllThatWaitsForItsPublisherDelaysNoLaterWrite() {
             topic.putAll(Flux.just(Map.entry("first", "v")).concatWith(Flux.never()))
                     .subscribe(null, closed -> {});
-            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+            CompletableFuture<@Nullable Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 
@@ -368,7 +369,7 @@ class EarlyWritesTest {
         void endlessPutAllDoesNotStarveLaterWrites() {
             Disposable feed =
                     topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
-            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+            CompletableFuture<@Nullable Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
             Await.until("the key is written", () -> topic.containsKey("k"));
@@ -389,7 +390,7 @@ class EarlyWritesTest {
                     .subscribe();
             topic.putAll(feed.asFlux()).subscribe(null, closed -> {});
             feed.emitNext(Map.entry("k", "v"), Sinks.EmitFailureHandler.FAIL_FAST);
-            CompletableFuture<Version> later = topic.put("later", "v").toFuture();
+            CompletableFuture<@Nullable Version> later = topic.put("later", "v").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 
@@ -415,7 +416,7 @@ class EarlyWritesTest {
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
         void closeAppliesALargePutAllWhole(boolean isMap) {
-            CompletableFuture<Void> written = putAll(entries(50_000, "v".repeat(1_000)), isMap);
+            CompletableFuture<@Nullable Void> written = putAll(entries(50_000, "v".repeat(1_000)), isMap);
 
             closeWithTheOnlyCopy(node);
 
@@ -426,8 +427,9 @@ class EarlyWritesTest {
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
         void removeAfterALargePutAllWins(boolean isMap) {
-            CompletableFuture<Void> written = putAll(entries(20_000, "v"), isMap);
-            CompletableFuture<Version> removed = topic.remove("k19999").toFuture();
+            CompletableFuture<@Nullable Void> written = putAll(entries(20_000, "v"), isMap);
+            CompletableFuture<@Nullable Version> removed =
+                    topic.remove("k19999").toFuture();
 
             time.advanceTimeBy(ofSeconds(10));
 
@@ -438,11 +440,12 @@ class EarlyWritesTest {
 
         @Test
         void removeAfterAPutAllWinsIfTheWaitEndsInItsMiddle() {
-            CompletableFuture<Void> written = topic.putAll(entries(20_000, "v").doOnNext(entry -> {
-                        if (entry.getKey().equals("k5000")) {
-                            time.advanceTimeBy(ofSeconds(10));
-                        }
-                    }))
+            CompletableFuture<@Nullable Void> written = topic.putAll(entries(20_000, "v")
+                            .doOnNext(entry -> {
+                                if (entry.getKey().equals("k5000")) {
+                                    time.advanceTimeBy(ofSeconds(10));
+                                }
+                            }))
                     .toFuture();
 
             topic.remove("k19999").block(LIMIT);
@@ -453,7 +456,7 @@ class EarlyWritesTest {
 
         @Test
         void putAllStopsAtARefusedEntryAlthoughItsPublisherGoesOn() {
-            CompletableFuture<Void> written = topic.putAll(Flux.concat(
+            CompletableFuture<@Nullable Void> written = topic.putAll(Flux.concat(
                             entries(1_000, "before"),
                             entries(1, "v".repeat(70_000)),
                             entries(2_000, "after"),
@@ -468,7 +471,7 @@ class EarlyWritesTest {
 
         @Test
         void errorOfAPublisherFollowsItsEntries() {
-            CompletableFuture<Integer> sizeAtError = topic.putAll(
+            CompletableFuture<@Nullable Integer> sizeAtError = topic.putAll(
                             entries(1_000, "v").concatWith(Mono.error(new IllegalStateException())))
                     .then(Mono.just(-1))
                     .onErrorResume(IllegalStateException.class, failure -> Mono.just(topic.size()))
@@ -522,7 +525,7 @@ class EarlyWritesTest {
                     .keep(ofSeconds(20)));
             List<Integer> received = new CopyOnWriteArrayList<>();
             events.payloads().contextWrite(GossipNode.INLINE).subscribe(received::add);
-            CompletableFuture<Void> sent =
+            CompletableFuture<@Nullable Void> sent =
                     events.publishAll(Flux.range(0, 5_000)).toFuture();
 
             Await.until("the events are published", () -> {
@@ -547,7 +550,7 @@ class EarlyWritesTest {
                         return old.get(0) + "b";
                     })
                     .subscribe();
-            CompletableFuture<Version> last =
+            CompletableFuture<@Nullable Version> last =
                     siblings.update("k", old -> old.get(0) + "c").toFuture();
 
             time.advanceTimeBy(ofSeconds(isOnAnotherThread ? 11 : 10));
@@ -595,7 +598,7 @@ class EarlyWritesTest {
             IntStream.range(0, 10_000)
                     .forEach(i -> sums.update("k", old -> (long) runs.incrementAndGet())
                             .subscribe());
-            CompletableFuture<Long> seenByLater = topic.put("done", "v")
+            CompletableFuture<@Nullable Long> seenByLater = topic.put("done", "v")
                     .flatMap(version -> Mono.justOrEmpty(sums.get("k")))
                     .toFuture();
 
@@ -636,7 +639,8 @@ class EarlyWritesTest {
         void deadlineRunsOnAfterAWriteIsCancelled() {
             topic.put("k", "first attempt").subscribe().dispose();
             time.advanceTimeBy(ofSeconds(9));
-            CompletableFuture<Version> second = topic.put("k", "second attempt").toFuture();
+            CompletableFuture<@Nullable Version> second =
+                    topic.put("k", "second attempt").toFuture();
 
             time.advanceTimeBy(ofSeconds(1));
 
@@ -647,7 +651,7 @@ class EarlyWritesTest {
             return Flux.range(0, count).map(i -> Map.entry("k" + i, value));
         }
 
-        private CompletableFuture<Void> putAll(Flux<Map.Entry<String, String>> entries, boolean isMap) {
+        private CompletableFuture<@Nullable Void> putAll(Flux<Map.Entry<String, String>> entries, boolean isMap) {
             Mono<Void> written = isMap
                     ? entries.collectMap(Map.Entry::getKey, Map.Entry::getValue, LinkedHashMap::new)
                             .flatMap(topic::putAll)
@@ -659,7 +663,7 @@ class EarlyWritesTest {
         void topicIsClosedWithoutWaitingForTheCheckOfAnother() {
             Topic<String, String> other = node.topic(OTHER);
             topic.put("k", "v").subscribe(null, closed -> {});
-            CompletableFuture<Void> left = other.leave().toFuture();
+            CompletableFuture<@Nullable Void> left = other.leave().toFuture();
 
             // The handover gives up after 5 s.
             time.advanceTimeBy(ofSeconds(6));

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,7 @@ class WrongDeploymentTest {
     }
 
     private boolean becomesReady(GossipNode node) {
-        CompletableFuture<Void> ready = node.ready().toFuture();
+        CompletableFuture<@Nullable Void> ready = node.ready().toFuture();
         cluster.advance(ofSeconds(20));
         return ready.isDone() && !ready.isCompletedExceptionally();
     }
@@ -316,7 +317,7 @@ class WrongDeploymentTest {
         fill(0, 10);
         GossipNode node = start("new", true);
         node.topic(TopicSpec.counter("other", Codec.utf8()));
-        CompletableFuture<Void> ofFirstTopic = node.ready().toFuture();
+        CompletableFuture<@Nullable Void> ofFirstTopic = node.ready().toFuture();
         node.topic(NUMBERS);
 
         assertThat(becomesReady(node)).isFalse();

@@ -17,6 +17,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -110,7 +111,7 @@ class ModeSwitchesTest {
     }
 
     private Mode modeWhenReady(Topic<String, String> topic) {
-        CompletableFuture<Mode> mode =
+        CompletableFuture<@Nullable Mode> mode =
                 topic.ready().then(Mono.fromSupplier(topic::mode)).toFuture();
         cluster.runUntil(mode::isDone);
         return mode.join();

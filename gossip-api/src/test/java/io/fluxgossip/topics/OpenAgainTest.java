@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,7 +93,7 @@ class OpenAgainTest {
 
     @Test
     void topicCannotBeOpenedUntilItsLeaveHasEnded() {
-        CompletableFuture<Void> left = node.topic(SPEC).leave().toFuture();
+        CompletableFuture<@Nullable Void> left = node.topic(SPEC).leave().toFuture();
 
         assertThatThrownBy(() -> node.topic(SPEC)).isInstanceOf(TopicClosedException.class);
         cluster.runUntil(left::isDone);

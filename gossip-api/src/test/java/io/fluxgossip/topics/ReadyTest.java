@@ -125,7 +125,7 @@ class ReadyTest {
             cluster.latency(Duration.ofMillis(50));
             Topic<String, String> topic = cluster.add("x").topic(SPEC);
             cluster.add("y").topic(SPEC);
-            CompletableFuture<Integer> keysWhenReady =
+            CompletableFuture<@Nullable Integer> keysWhenReady =
                     topic.ready().then(Mono.fromSupplier(topic::size)).toFuture();
             cluster.runUntil(() -> topic.size() > 0);
 

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -496,7 +497,7 @@ class StaleAfterTest {
         start(2);
         List<Boolean> other = watch(topics.get(0), Ack.holders());
 
-        CompletableFuture<Boolean> failing = topics.get(0)
+        CompletableFuture<@Nullable Boolean> failing = topics.get(0)
                 .staleAfter(LIMIT, Ack.members(member -> {
                     throw new IllegalStateException("no zone");
                 }))
@@ -513,7 +514,7 @@ class StaleAfterTest {
         start(2);
         assertThatIllegalArgumentException().isThrownBy(() -> topics.get(0).staleAfter(Duration.ZERO, Ack.all()));
 
-        CompletableFuture<Boolean> first = topics.get(0)
+        CompletableFuture<@Nullable Boolean> first = topics.get(0)
                 .staleAfter(ofSeconds(Long.MAX_VALUE), Ack.all())
                 .next()
                 .toFuture();

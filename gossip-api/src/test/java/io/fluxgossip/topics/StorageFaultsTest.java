@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,8 +189,8 @@ class StorageFaultsTest {
                 : records.take(1).concatWith(Mono.error(new StorageException("I/O error")));
 
         Topic<String, String> topic = cluster.node("n1").topic(SPEC);
-        CompletableFuture<Void> ready = topic.ready().toFuture();
-        CompletableFuture<Version> write = topic.put("early", "v").toFuture();
+        CompletableFuture<@Nullable Void> ready = topic.ready().toFuture();
+        CompletableFuture<@Nullable Version> write = topic.put("early", "v").toFuture();
         cluster.advance(Duration.ofSeconds(60));
 
         assertThat(ready).isNotDone();
@@ -214,7 +215,7 @@ class StorageFaultsTest {
         disk.latency("n1", Duration.ofSeconds(2), cluster.scheduler());
         cluster.advance(Duration.ofSeconds(40));
 
-        CompletableFuture<Version> write = topic.put("next", "v").toFuture();
+        CompletableFuture<@Nullable Version> write = topic.put("next", "v").toFuture();
         cluster.advance(Duration.ofSeconds(5));
 
         assertThat(write).isCompleted();
@@ -335,7 +336,7 @@ class StorageFaultsTest {
         readings = records -> records.delaySubscription(Duration.ofSeconds(3), cluster.scheduler());
         GossipNode node = cluster.node("n1");
         Topic<String, String> topic = node.topic(SPEC);
-        CompletableFuture<Version> write = topic.put("early", "v").toFuture();
+        CompletableFuture<@Nullable Version> write = topic.put("early", "v").toFuture();
 
         switch (end) {
             case "close" -> node.close();

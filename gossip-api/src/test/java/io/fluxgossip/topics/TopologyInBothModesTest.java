@@ -32,6 +32,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -220,7 +221,7 @@ class TopologyInBothModesTest {
         List<Agreement> agreements = new ArrayList<>();
         topics.get(0).agreement().subscribe(agreements::add);
 
-        CompletableFuture<Version> held = topics.get(0)
+        CompletableFuture<@Nullable Version> held = topics.get(0)
                 .put("k", "1", Put.heldBy(Ack.holders(), ofSeconds(10)))
                 .toFuture();
         cluster.advance(ofSeconds(25));

@@ -43,6 +43,7 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -290,7 +291,7 @@ class ZonesTest {
     void acknowledgedWriteCrossesTwice() {
         start(4);
 
-        CompletableFuture<Version> held =
+        CompletableFuture<@Nullable Version> held =
                 on("a0").put("k", "v", Put.heldBy(Ack.holders(), ofSeconds(5))).toFuture();
         cluster.advance(PROMPT);
 

@@ -15,6 +15,7 @@ import io.fluxgossip.testing.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,12 +38,13 @@ class LiveMapAtShutdownTest {
             List<Topic<String, String>> keys = cluster.topics(TopicSpec.of("keys", Codec.utf8(), Codec.utf8()));
             keys.get(0).put("key-1", "tenant-1").block();
             View<String, String> view = viewOf(keys.get(1), kind);
-            CompletableFuture<Void> stream = view.states().then().toFuture();
+            CompletableFuture<@Nullable Void> stream = view.states().then().toFuture();
             cluster.advance(ofSeconds(10));
             if (isKeptAfterCompletion) {
                 cluster.node("n2").completeStreams();
             }
-            CompletableFuture<LiveMap<String, String>> kept = view.keep().toFuture();
+            CompletableFuture<@Nullable LiveMap<String, String>> kept =
+                    view.keep().toFuture();
             cluster.runUntil(kept::isDone);
             cluster.node("n2").completeStreams();
             cluster.advance(ofSeconds(2));
@@ -67,7 +69,7 @@ class LiveMapAtShutdownTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(ofMillis(50))) {
             List<Topic<String, String>> keys = cluster.topics(TopicSpec.of("keys", Codec.utf8(), Codec.utf8()));
             keys.get(0).put("key-1", "tenant-1").block();
-            CompletableFuture<LiveMap<String, String>> kept =
+            CompletableFuture<@Nullable LiveMap<String, String>> kept =
                     viewOf(keys.get(1), kind).keep().toFuture();
             cluster.advance(ofSeconds(15));
 

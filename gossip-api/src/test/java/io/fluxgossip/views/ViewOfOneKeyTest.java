@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -64,7 +65,7 @@ class ViewOfOneKeyTest {
     }
 
     private <T> T first(Flux<T> stream) {
-        CompletableFuture<T> first = stream.next().toFuture();
+        CompletableFuture<@Nullable T> first = stream.next().toFuture();
         cluster.runUntil(first::isDone);
         return first.join();
     }

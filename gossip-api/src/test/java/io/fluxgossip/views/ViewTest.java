@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -242,14 +243,14 @@ class ViewTest {
             view.states().subscribe();
             three.advance(Duration.ofSeconds(5));
             for (int i = 0; i < 6; i++) {
-                CompletableFuture<Map<String, String>> first = all.get(i % 3)
+                CompletableFuture<@Nullable Map<String, String>> first = all.get(i % 3)
                         .put("k", "v" + i)
                         .then(view.states().next())
                         .toFuture();
                 three.runUntil(first::isDone);
                 assertThat(first).isCompletedWithValue(Map.of("k", "v" + i));
             }
-            CompletableFuture<Map<String, String>> withoutAWrite =
+            CompletableFuture<@Nullable Map<String, String>> withoutAWrite =
                     view.states().next().toFuture();
             three.runUntil(withoutAWrite::isDone);
             assertThat(withoutAWrite).isCompletedWithValue(Map.of("k", "v5"));

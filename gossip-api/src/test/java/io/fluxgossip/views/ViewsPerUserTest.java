@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -266,7 +267,7 @@ class ViewsPerUserTest {
     }
 
     private <T> T await(Mono<T> result) {
-        CompletableFuture<T> future = result.toFuture();
+        CompletableFuture<@Nullable T> future = result.toFuture();
         cluster.runUntil(future::isDone);
         return future.join();
     }

@@ -74,7 +74,6 @@ class WriteOptionsTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // on JDK 25, NullAway misses the nullable types of the lambda for update
     void topicLifetimeAppliesToWritesWithoutTheirOwn() {
         Topic<String, String> sessions = cluster.node("n1")
                 .topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8()).expiring(Duration.ofMinutes(1)));

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -129,7 +130,7 @@ class WriteOrderStormTest {
         void check(End end) {
             List<ReplicatedTopic> topics = List.of(
                     node.topic(VALUES), node.topic(COUNTS), node.topic(SETS), node.topic(SIBLINGS), node.topic(EVENTS));
-            CompletableFuture<List<Integer>> received =
+            CompletableFuture<@Nullable List<Integer>> received =
                     node.topic(EVENTS).payloads().collectList().toFuture();
             Runnable writeAndEnd = () -> {
                 writeAll();

@@ -48,14 +48,15 @@ class WriteOrderTest {
     }
 
     private void becomeReady() {
-        CompletableFuture<Void> ready = topic.ready().toFuture();
+        CompletableFuture<@Nullable Void> ready = topic.ready().toFuture();
         time.advanceTimeBy(Duration.ofSeconds(25));
         assertThat(ready).succeedsWithin(LIMIT);
     }
 
     /** Subscribes to all writes while an inline subscriber occupies the loop, and waits for their results. */
     private void writeWhileBusy(Stream<Mono<?>> writes) {
-        CompletableFuture<Void> results = topic.changes(Watch.keys("trigger").updatesOnly())
+        CompletableFuture<@Nullable Void> results = topic.changes(
+                        Watch.keys("trigger").updatesOnly())
                 .next()
                 .flatMap(change -> Mono.when(writes.toList()))
                 .contextWrite(GossipNode.INLINE)
@@ -74,7 +75,7 @@ class WriteOrderTest {
 
     @Test
     void conditionalWritesKeepTheirOrderAcrossReadiness() {
-        CompletableFuture<Void> early = Mono.when(
+        CompletableFuture<@Nullable Void> early = Mono.when(
                         IntStream.range(0, 1_000).mapToObj(this::append).toList())
                 .toFuture();
         assertThat(early).isNotDone();
@@ -133,7 +134,6 @@ class WriteOrderTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the compiler of Java 17 does not read the annotations of compiled type arguments
     void updateThatNeedsAValueSeesAQueuedPut() {
         becomeReady();
 
@@ -169,7 +169,7 @@ class WriteOrderTest {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Topic<String, String> simulated = cluster.node("n1").topic(TestNodes.SPEC);
             cluster.runUntil(simulated.ready().toFuture()::isDone);
-            CompletableFuture<Thread> emitter = simulated
+            CompletableFuture<@Nullable Thread> emitter = simulated
                     .changes(Watch.keys("trigger").updatesOnly())
                     .next()
                     .doOnNext(change -> simulated.update("k", old -> "first").subscribe())

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
@@ -81,12 +82,12 @@ class FeatureFlagsTest {
             FeatureFlags flags =
                     new FeatureFlags(cluster.topics(FeatureFlags.FLAGS).get(0));
             cluster.runUntilConverged();
-            CompletableFuture<Held> all =
+            CompletableFuture<@Nullable Held> all =
                     flags.rollOut("dark-mode", true, Duration.ofSeconds(2)).toFuture();
             cluster.advance(Duration.ofSeconds(2));
             assertThat(all.join().by()).containsExactlyInAnyOrder("n1", "n2", "n3");
             cluster.partition("n3");
-            CompletableFuture<Held> some =
+            CompletableFuture<@Nullable Held> some =
                     flags.rollOut("dark-mode", false, Duration.ofSeconds(2)).toFuture();
             cluster.advance(Duration.ofSeconds(2));
             assertThatThrownBy(some::join)

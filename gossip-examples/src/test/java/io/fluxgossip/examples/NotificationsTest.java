@@ -47,7 +47,8 @@ class NotificationsTest {
     }
 
     private static @Nullable Version send(SimulatedCluster cluster, Notifications from, String user) {
-        CompletableFuture<Version> sent = from.send(user, "your order is ready").toFuture();
+        CompletableFuture<@Nullable Version> sent =
+                from.send(user, "your order is ready").toFuture();
         cluster.runUntil(sent::isDone);
         return sent.join();
     }

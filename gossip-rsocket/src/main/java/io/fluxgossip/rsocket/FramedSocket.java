@@ -10,7 +10,6 @@ import io.rsocket.RSocketErrorException;
 import io.rsocket.frame.ErrorFrameCodec;
 import io.rsocket.frame.FrameLengthCodec;
 import java.net.SocketAddress;
-import java.util.concurrent.Future;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
@@ -60,7 +59,7 @@ final class FramedSocket implements DuplexConnection {
         }
         keepAlive.onOutgoingFrame(frame);
         // A frame that cannot be written is lost with the connection, and RSocket is notified of its end.
-        Future<?> unused = channel.writeAndFlush(withLengthPrefix(frame));
+        var _ = channel.writeAndFlush(withLengthPrefix(frame));
         if (!channel.isWritable()) {
             onQueued.run();
         }

@@ -25,7 +25,7 @@ final class NettyVersions {
     static void check() {
         try {
             requireOneLine(loadedVersions());
-            Mono<?> unused = Mono.empty().onErrorComplete(); // The newest method of Reactor that a node needs.
+            var _ = Mono.empty().onErrorComplete();
         } catch (LinkageError error) {
             throw incompatible(error.toString(), error);
         }

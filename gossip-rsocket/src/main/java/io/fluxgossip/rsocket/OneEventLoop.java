@@ -29,7 +29,7 @@ final class OneEventLoop implements LoopResources {
      * event loop.
      */
     static final Scheduler NEW_THREAD = Schedulers.fromExecutor(task -> {
-        Thread thread = new Thread(null, task, "gossip-start-stop", 0, /* inheritThreadLocals= */ false);
+        Thread thread = new Thread(null, task, "gossip-start-stop", 0, /* inheritInheritableThreadLocals= */ false);
         thread.setDaemon(true);
         thread.start();
     });

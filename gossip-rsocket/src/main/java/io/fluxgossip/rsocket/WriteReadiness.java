@@ -88,7 +88,7 @@ final class WriteReadiness extends ChannelInboundHandlerAdapter {
         if (socket.channel() instanceof AbstractNioChannel) {
             RealTimer.runLater(() -> loop.execute(this::awaitRoom), Duration.ofNanos(nanos));
         } else {
-            Future<?> unused = loop.schedule(this::awaitRoom, nanos, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(this::awaitRoom, nanos, TimeUnit.NANOSECONDS);
         }
     }
 

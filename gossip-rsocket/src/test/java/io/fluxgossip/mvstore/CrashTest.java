@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -80,7 +81,7 @@ class CrashTest implements RecordingFiles.Listener {
                 Topic<String, byte[]> topic = cluster.node("n1")
                         .topic(TopicSpec.of(setting, Codec.utf8(), Codec.bytes())
                                 .durable(fsyncOf(setting)));
-                CompletableFuture<Version> write = topic.put(
+                CompletableFuture<@Nullable Version> write = topic.put(
                                 key, ByteBuffer.wrap(value).putInt(number).array())
                         .toFuture();
                 cluster.advance(Duration.ofMillis(setting.equals("each") ? 1 : 1_001));

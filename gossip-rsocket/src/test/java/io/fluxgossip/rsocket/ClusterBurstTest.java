@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,7 +105,7 @@ class ClusterBurstTest {
             long before = BurstTest.usedBytes();
             long maxUsed = before;
             long begunNanos = System.nanoTime();
-            CompletableFuture<Void> burst = burst(topics.get(0)).toFuture();
+            CompletableFuture<@Nullable Void> burst = burst(topics.get(0)).toFuture();
             for (int sample = 1; sample <= MEMORY_SAMPLES; sample++) {
                 int puts = PUTS / MEMORY_SAMPLES * sample;
                 Await.until(puts + " puts", () -> written.sum() >= puts || burst.isDone());

@@ -63,7 +63,7 @@ class EventLoopsTest {
         assertThat(work).succeedsWithin(Cluster.LIMIT);
         assertThat(refused).hasPositiveValue();
         assertThat(node.onDispose().toFuture()).isNotDone();
-        Future<?> unused = loop.shutdownGracefully();
+        var _ = loop.shutdownGracefully();
     }
 
     @Test

@@ -108,7 +108,7 @@ class ManyNodesTest {
                 "all others notice that one is gone",
                 LIMIT,
                 () -> nodes.stream()
-                        .filter(node -> node != nodes.get(1))
+                        .filter(node -> !node.equals(nodes.get(1)))
                         .allMatch(node -> node.currentMembers().size() == NODES - 2));
         printProgress("all others have noticed that one is gone");
     }

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
@@ -138,7 +139,7 @@ class MetersTest {
         SimpleMeterRegistry counting = new SimpleMeterRegistry() {
             @Override
             protected <T> Gauge newGauge(Meter.Id id, @Nullable T source, ToDoubleFunction<T> value) {
-                return new DefaultGauge<>(id, source, value) {
+                return new DefaultGauge<>(id, Objects.requireNonNull(source), value) {
                     @Override
                     public boolean equals(@Nullable Object other) {
                         comparisons.incrementAndGet();
@@ -175,7 +176,7 @@ class MetersTest {
 
             @Override
             protected <T> Gauge newGauge(Meter.Id id, @Nullable T source, ToDoubleFunction<T> value) {
-                return new DefaultGauge<>(id, source, value) {
+                return new DefaultGauge<>(id, Objects.requireNonNull(source), value) {
                     @Override
                     public Id getId() {
                         read.add(String.valueOf(super.getId().getTag("topic")));

@@ -53,7 +53,7 @@ class RollingUpdateTest {
     private final AtomicInteger started = new AtomicInteger();
 
     /** The error in the configuration of the new nodes. */
-    private enum Fault {
+    enum Fault {
         KEY("key"),
         CERTIFICATE("certificate"),
         CLUSTER_NAME("cluster"),

@@ -247,7 +247,7 @@ class ThreeUsesOnRealThreadsTest {
         start();
         Instance only = serving.get(0);
         int count = 2_000;
-        CompletableFuture<List<String>> missing = only.topic
+        CompletableFuture<@Nullable List<String>> missing = only.topic
                 .changes(Watch.prefix("new"))
                 .ofType(Change.Put.class)
                 .map(put -> (String) put.key())

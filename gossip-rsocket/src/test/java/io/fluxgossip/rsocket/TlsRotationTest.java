@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -184,7 +185,7 @@ class TlsRotationTest {
         members.forEach(member ->
                 member.node().members().ofType(MemberEvent.Failed.class).subscribe(failed::add));
         Sinks.Empty<Void> rotated = Sinks.empty();
-        CompletableFuture<Long> written = load(rotated.asMono()).toFuture();
+        CompletableFuture<@Nullable Long> written = load(rotated.asMono()).toFuture();
 
         useKeys(OLD_KEY, NEXT_KEY);
         rotate(old, old, next);

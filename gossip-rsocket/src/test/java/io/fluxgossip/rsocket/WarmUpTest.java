@@ -47,7 +47,7 @@ class WarmUpTest {
         WarmUp.run();
         System.out.println("warming");
         System.out.println("warm");
-        long unused = new SketchKey(1, 2).hash().of(new NodeId("a", 1));
+        var _ = new SketchKey(1, 2).hash().of(new NodeId("a", 1));
         System.out.println("hashed");
     }
 }

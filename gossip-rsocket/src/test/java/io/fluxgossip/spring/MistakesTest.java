@@ -10,6 +10,7 @@ import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.rsocket.Cluster;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,7 +98,7 @@ class MistakesTest {
                             "fluxgossip.cluster=test", "fluxgossip.strict=true", "fluxgossip.seeds=" + old.address())
                     .run(context -> {
                         GossipNode node = context.getBean(GossipNode.class);
-                        CompletableFuture<Void> ready = node.ready().toFuture();
+                        CompletableFuture<@Nullable Void> ready = node.ready().toFuture();
 
                         Await.until(
                                 "the topic is held back",

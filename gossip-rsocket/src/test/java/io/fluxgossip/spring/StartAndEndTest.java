@@ -438,7 +438,7 @@ class StartAndEndTest {
     void contextThatIsClosedOnAThreadOfReactorLetsItsNodeLeave() {
         fillPeer("1", 1);
         ConfigurableApplicationContext context = start();
-        CompletableFuture<MemberEvent.Left> left =
+        CompletableFuture<MemberEvent.@Nullable Left> left =
                 peer.members().ofType(MemberEvent.Left.class).next().toFuture();
 
         Mono.fromRunnable(context::close).subscribeOn(Schedulers.parallel()).block(Applications.LIMIT);
@@ -503,7 +503,7 @@ class StartAndEndTest {
         GossipNode own =
                 RSocketGossip.cluster("shop").seeds(Seeds.fixed(peer.address())).startNow(Applications.LIMIT);
         Applications.awaitMet(peer, own);
-        CompletableFuture<MemberEvent.Left> left =
+        CompletableFuture<MemberEvent.@Nullable Left> left =
                 peer.members().ofType(MemberEvent.Left.class).next().toFuture();
 
         new ApplicationContextRunner()

@@ -47,9 +47,6 @@ public final class GossipTrial {
     /** The optimizing compiler would occupy the cores for longer than a trial takes. */
     private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** A script that stops processes, and kills them when its stdin ends, since they cannot notice that themselves. */
-    private static final String PAUSE = "trap '' HUP INT TERM; kill -STOP %1$s; read end; kill -KILL %1$s";
-
     private final List<Process> hosts = new ArrayList<>();
     private final Observations observations;
     private final int nodes;
@@ -138,7 +135,7 @@ public final class GossipTrial {
     public static void main(String[] args) throws IOException, InterruptedException {
         GossipTrial trial = new GossipTrial(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[3]));
         ProcessHandle.current().parent().ifPresent(parent -> {
-            Future<?> unused = parent.onExit().thenRun(() -> System.exit(1));
+            Future<?> _ = parent.onExit().thenRun(() -> System.exit(1));
         });
         try {
             if (trial.form(args[0], args[2])) {
@@ -228,7 +225,9 @@ public final class GossipTrial {
         if (measureDetection(Figure.CRASH_SUSPECTED, Figure.CRASH, nodes - 1)) {
             String pids =
                     processesOf(hosts.get(1)).map(process -> "" + process.pid()).collect(Collectors.joining(" "));
-            Process pause = new ProcessBuilder("sh", "-c", PAUSE.formatted(pids)).start();
+            // The script kills the processes when its stdin ends, since they cannot notice that themselves.
+            String script = "trap '' HUP INT TERM; kill -STOP %1$s; read end; kill -KILL %1$s".formatted(pids);
+            Process pause = new ProcessBuilder("sh", "-c", script).start();
             measureDetection(Figure.PAUSE_SUSPECTED, Figure.PAUSE, nodes - 2);
             pause.getOutputStream().close();
             pause.waitFor();

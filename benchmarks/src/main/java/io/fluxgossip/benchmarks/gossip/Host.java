@@ -48,7 +48,7 @@ final class Host {
     }
 
     private void serve(Library library, int port) {
-        Future<?> unused = Executors.newSingleThreadScheduledExecutor()
+        Future<?> _ = Executors.newSingleThreadScheduledExecutor()
                 .scheduleWithFixedDelay(this::print, 0, REPORT_MILLIS, TimeUnit.MILLISECONDS);
         // More starts at once would only wait for a core, until their joins time out.
         ExecutorService threads =

@@ -38,7 +38,7 @@ public final class Ledger {
 
     /** The values of each run by figure and by number of nodes. */
     private final Map<Run, Map<String, Map<Integer, BigDecimal>>> runs = new TreeMap<>(
-            Comparator.comparing(Run::event).thenComparing(Run::cuts).thenComparing(Run::seed));
+            Comparator.comparing(Run::event).thenComparing(Run::cuts).thenComparingLong(Run::seed));
 
     /** An event with its kind of cuts and its random seed. An event without faults has breaking cuts. */
     public record Run(Event event, Cuts cuts, long seed) {

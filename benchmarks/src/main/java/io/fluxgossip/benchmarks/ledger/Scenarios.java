@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -95,7 +96,7 @@ final class Scenarios {
         cluster.crash(List.of(cluster.middle()));
         cluster.run(1);
         cluster.begin();
-        CompletableFuture<Void> ready = cluster.addOne().ready().toFuture();
+        CompletableFuture<@Nullable Void> ready = cluster.addOne().ready().toFuture();
         cluster.record("seconds-until-ready", cluster.secondsUntil(ready::isDone));
         cluster.runTo(30);
     }

@@ -27,7 +27,6 @@ import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.cluster.pubsub.DistributedPubSub;
 import org.apache.pekko.cluster.pubsub.DistributedPubSubMediator;
 import org.apache.pekko.pattern.Patterns;
-import scala.concurrent.Future;
 
 /** An actor system of Pekko. State is one LWWMap of Distributed Data, or 16 if tuned; events use DistributedPubSub. */
 final class PekkoNode implements Node {
@@ -82,7 +81,7 @@ final class PekkoNode implements Node {
             permits.acquire();
             Replicator.Update<LWWMap<String, String>> update = new Replicator.Update<>(
                     shardOf(key), LWWMap.create(), consistency, map -> map.put(data.selfUniqueAddress(), key, value));
-            CompletableFuture<Object> unused = ask(update).whenComplete((done, failure) -> permits.release());
+            CompletableFuture<Object> _ = ask(update).whenComplete((done, failure) -> permits.release());
         }
 
         /** Fetches each shard at most once, because each fetch is a message to the replicator. */
@@ -158,7 +157,7 @@ final class PekkoNode implements Node {
 
     @Override
     public void close() throws Exception {
-        Future<?> unused = system.terminate();
+        var _ = system.terminate();
         system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

@@ -193,7 +193,7 @@ final class RedisNode implements Node {
         });
         subscription.sync().subscribe(NAME);
         return event -> {
-            RedisFuture<Long> unused = connection.async().publish(NAME, event);
+            var _ = connection.async().publish(NAME, event);
         };
     }
 

@@ -19,9 +19,6 @@ import java.util.regex.Pattern;
 /** An agent of Serf in a child process. An update is a user event, sent by RPC and read from the log of each agent. */
 final class SerfNode implements Node {
 
-    /** A script that kills the agent when stdin ends, and so however this JVM ends. */
-    private static final String AGENT = "trap '' HUP INT TERM; serf agent %s & exec >&-; read end; kill -KILL $!; wait";
-
     private static final Pattern LOGGED = Pattern.compile("(EventMemberJoin|EventMemberFailed|user-event): (\\S+)");
     private static final int RPC_PORT_OFFSET = 100;
 
@@ -34,7 +31,10 @@ final class SerfNode implements Node {
         int rpcPort = port + RPC_PORT_OFFSET + number;
         String options = "-node=node-" + number + " -profile=" + profile + " -bind=127.0.0.1:" + (port + number)
                 + " -rpc-addr=127.0.0.1:" + rpcPort + " -retry-interval=1s -retry-join=127.0.0.1:" + port;
-        agent = new ProcessBuilder("sh", "-c", AGENT.formatted(options))
+        // The script kills the agent when stdin ends, and so however this JVM ends.
+        String script =
+                "trap '' HUP INT TERM; serf agent %s & exec >&-; read end; kill -KILL $!; wait".formatted(options);
+        agent = new ProcessBuilder("sh", "-c", script)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         BufferedReader log = agent.inputReader(UTF_8);

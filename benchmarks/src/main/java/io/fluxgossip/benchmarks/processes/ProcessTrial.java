@@ -475,6 +475,6 @@ final class ProcessTrial implements AutoCloseable {
         boolean unusedArchive = archive().delete();
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         // Windows cannot delete a mapped file.
-        boolean unused = file.toFile().delete();
+        var _ = file.toFile().delete();
     }
 }

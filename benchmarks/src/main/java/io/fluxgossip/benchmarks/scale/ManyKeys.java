@@ -84,7 +84,7 @@ public final class ManyKeys {
     private void fireUntil(long end) {
         while (!timers.isEmpty() && timers.firstKey() <= end) {
             now = timers.firstKey();
-            for (Timer timer : timers.remove(now)) {
+            for (Timer timer : timers.pollFirstEntry().getValue()) {
                 arm(work.measure(() -> core.fired(now, timer)));
             }
         }

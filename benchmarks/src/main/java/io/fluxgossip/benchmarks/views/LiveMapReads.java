@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the time of {@link LiveMap#get} with that of a {@link ConcurrentHashMap} with the same rows, in turn. */
 public final class LiveMapReads {
@@ -36,7 +37,7 @@ public final class LiveMapReads {
         try (SimulatedCluster cluster = SimulatedCluster.of(1, 1)) {
             Topic<String, String> topic = cluster.node("n1")
                     .topic(TopicSpec.of("rows", Codec.utf8(), Codec.utf8()).maxKeys(rows));
-            CompletableFuture<LiveMap<String, String>> kept =
+            CompletableFuture<@Nullable LiveMap<String, String>> kept =
                     topic.putAll(plain).then(topic.view().keep()).toFuture();
             cluster.runUntil(kept::isDone);
             // A request brings a key that is equal to the stored one, not the same object.

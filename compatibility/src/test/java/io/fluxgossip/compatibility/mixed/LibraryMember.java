@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -101,7 +102,7 @@ public final class LibraryMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Void> whenReadyForEvents() {
+    public CompletableFuture<@Nullable Void> whenReadyForEvents() {
         return events.ready().toFuture();
     }
 

@@ -3,6 +3,7 @@ package io.fluxgossip.compatibility.mixed;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A running node of some version, as the storm uses it. */
 public interface Member {
@@ -23,7 +24,7 @@ public interface Member {
     boolean hasReceived(Set<String> events);
 
     /** Completes when the topic of events is ready. */
-    CompletableFuture<Void> whenReadyForEvents();
+    CompletableFuture<@Nullable Void> whenReadyForEvents();
 
     /** The values of the plain topic. */
     Map<String, String> values();

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -207,9 +208,9 @@ class MixedFeaturesTest {
                     cluster.start(spec -> spec).topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
             cluster.time.advanceTimeBy(ofSeconds(5));
 
-            CompletableFuture<Version> written =
+            CompletableFuture<@Nullable Version> written =
                     topic.put("k", "v", Put.heldBy(Ack.all(), ofSeconds(1))).toFuture();
-            CompletableFuture<Map<String, MemberTopics.Status>> reports = cluster.current
+            CompletableFuture<@Nullable Map<String, MemberTopics.Status>> reports = cluster.current
                     .get(0)
                     .topicsOfMembers()
                     .collectMap(report -> report.member().name(), MemberTopics::status)
@@ -279,16 +280,16 @@ class MixedFeaturesTest {
             }
             cluster.time.advanceTimeBy(ofSeconds(5));
 
-            CompletableFuture<Void> unreadable = cluster.start(NodeSpec::strict)
+            CompletableFuture<@Nullable Void> unreadable = cluster.start(NodeSpec::strict)
                     .topic(TopicSpec.of("t", Codec.utf8(), Codec.json(Long.class)))
                     .ready()
                     .toFuture();
-            CompletableFuture<Void> otherKind = cluster.start(NodeSpec::strict)
+            CompletableFuture<@Nullable Void> otherKind = cluster.start(NodeSpec::strict)
                     .topic(TopicSpec.counter("t", Codec.utf8()))
                     .ready()
                     .toFuture();
             cluster.time.advanceTimeBy(ofSeconds(30));
-            CompletableFuture<Void> correct = cluster.start(NodeSpec::strict)
+            CompletableFuture<@Nullable Void> correct = cluster.start(NodeSpec::strict)
                     .topic(TopicSpec.of("t", Codec.utf8(), Codec.utf8()))
                     .ready()
                     .toFuture();

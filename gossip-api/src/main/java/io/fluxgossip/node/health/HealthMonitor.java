@@ -238,7 +238,7 @@ public final class HealthMonitor {
 
     private List<String> describeFaults(
             boolean isSlow, boolean suspectsMajority, boolean hasClockFault, @Nullable MemberState namesake) {
-        Stream<String> faults = Stream.of(
+        Stream<String> faults = Stream.<String>of(
                         isSlow ? "this node misses many answers, so it may be too slow" : "",
                         suspectsMajority ? "this node suspects more than half of the members" : "",
                         hasClockFault ? "the clock of this node is wrong" : "",

@@ -11,7 +11,6 @@ import java.util.function.LongSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.publisher.Sinks.EmitResult;
 
 /**
  * The entries of one durable topic, restored from the node's journal before the topic is opened. It fills a {@link
@@ -85,7 +84,7 @@ public final class JournalContent {
     JournalContent markLoaded(long nowMillis) {
         reader.hideExpired(nowMillis);
         isLoaded = true;
-        EmitResult unused = loaded.tryEmitEmpty();
+        var _ = loaded.tryEmitEmpty();
         return this;
     }
 

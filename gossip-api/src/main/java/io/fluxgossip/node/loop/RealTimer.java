@@ -25,7 +25,7 @@ public final class RealTimer {
 
     /** Runs a task that must not block. */
     public static void runLater(Runnable task, Duration delay) {
-        Future<?> unused = THREAD.schedule(() -> runSafely(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = THREAD.schedule(() -> runSafely(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static void runSafely(Runnable task) {

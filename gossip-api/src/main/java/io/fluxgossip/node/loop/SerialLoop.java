@@ -203,7 +203,7 @@ final class SerialLoop {
     /** BlockHound fails {@code onSpinWait} on a non-blocking thread. Reading the clock takes about as long. */
     private static void spinOnce() {
         if (Schedulers.isInNonBlockingThread()) {
-            long unused = System.nanoTime();
+            var _ = System.nanoTime();
         } else {
             Thread.onSpinWait();
         }

@@ -65,6 +65,7 @@ public record NodeSettings(
         return Map.copyOf(marked);
     }
 
+    @SuppressWarnings("ReferenceEquality") // none() is a marker
     public boolean hasSeeds() {
         return seeds != Seeds.none();
     }

@@ -95,7 +95,7 @@ final class WorkTopics {
     /** Returns the topic of the work with this name. It stays open until {@link #release}. */
     Topic<String, Candidacy> acquire(String name) {
         synchronized (this) {
-            Use use = uses.computeIfAbsent(name, unused -> new Use(name, loop.now()));
+            Use use = uses.computeIfAbsent(name, _ -> new Use(name, loop.now()));
             use.subscribers++;
             use.subscriptions++;
         }

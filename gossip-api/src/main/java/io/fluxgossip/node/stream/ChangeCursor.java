@@ -176,6 +176,7 @@ final class ChangeCursor<K extends Comparable<K>, V> {
     }
 
     /** Extends a change to the newest value of its key, and remembers that value if it is a later one. */
+    @SuppressWarnings("ReferenceEquality") // only asks whether the change can be reused
     private KeyChange<K, V> readNewest(KeyChange<K, V> change) {
         long end = log.end(); // It is read first, so the stored value contains all changes before it.
         V stored = log.stored(change.key());

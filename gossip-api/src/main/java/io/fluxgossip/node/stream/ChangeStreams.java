@@ -155,6 +155,7 @@ public final class ChangeStreams<K, V> {
      * Returns the part of the topic that a watch selects, in terms of encoded keys. Empty if the watch cannot be
      * expressed that way, so that the changes of all keys have to be decoded and filtered.
      */
+    @SuppressWarnings("ReferenceEquality") // a built-in codec is recognized by its identity
     private Optional<Part> partOf(WatchParts<K> watch) {
         if (!watch.keys().isEmpty()) {
             return Optional.of(

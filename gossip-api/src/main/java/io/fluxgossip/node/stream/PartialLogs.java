@@ -114,7 +114,7 @@ public final class PartialLogs {
     private void removeFromIndex(Part part, SharedLog shared) {
         if (part instanceof Part.Keys keySet) {
             keySet.keys()
-                    .forEach(key -> logsByKey.computeIfPresent(key, (unused, logsOfKey) -> {
+                    .forEach(key -> logsByKey.computeIfPresent(key, (_, logsOfKey) -> {
                         logsOfKey.remove(shared);
                         return logsOfKey.isEmpty() ? null : logsOfKey;
                     }));

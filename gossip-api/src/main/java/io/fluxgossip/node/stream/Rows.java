@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <i>chain</i> of the rows that have it, an array in which keys and values alternate. Chains of 30 rows are normal if
  * keys are records of small numbers, so a row keeps its place in its chain, and two chains are compared in one pass.
  */
+@SuppressWarnings("ReferenceEquality") // the same object needs no comparison
 public final class Rows<K, V> extends AbstractMap<K, V> implements Serializable, SameContent.ComparesItself {
 
     private static final Object[] NO_ROWS = {};

@@ -107,7 +107,7 @@ public final class StateDecoder<K, V> {
             values.put(knownEncoding, Objects.requireNonNull(rows.get(key)));
             uniqueEncodings = uniqueEncodings.with(key, null);
         }
-        values.compute(encodedKey, (unused, before) -> value);
+        values.compute(encodedKey, (_, before) -> value);
         valuesOfAmbiguousKeys = valuesOfAmbiguousKeys.with(key, values.isEmpty() ? null : values);
         return values.isEmpty() ? null : values.lastEntry().getValue();
     }

@@ -56,7 +56,7 @@ public final class SubscribersByKey {
 
     private void removeIfEmpty(Bytes key) {
         synchronized (byKey) {
-            byKey.computeIfPresent(key, (unused, remaining) -> remaining.isEmpty() ? null : remaining);
+            byKey.computeIfPresent(key, (_, remaining) -> remaining.isEmpty() ? null : remaining);
         }
     }
 

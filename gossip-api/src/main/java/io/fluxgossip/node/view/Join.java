@@ -78,8 +78,7 @@ final class Join<K, V, J, W, R> implements Query.Operator<Rows<K, R>> {
         J oldRightKey = rightKey == null ? rightKeyByLeftKey.remove(leftKey) : rightKeyByLeftKey.put(leftKey, rightKey);
         if (oldRightKey != null && !oldRightKey.equals(rightKey)) {
             leftKeysByRightKey.computeIfPresent(
-                    oldRightKey,
-                    (unused, leftKeys) -> leftKeys.remove(leftKey) && leftKeys.isEmpty() ? null : leftKeys);
+                    oldRightKey, (_, leftKeys) -> leftKeys.remove(leftKey) && leftKeys.isEmpty() ? null : leftKeys);
         }
         if (rightKey != null) {
             leftKeysByRightKey

@@ -52,6 +52,7 @@ final class ResultEmitter<T> {
      *
      * @param pauseMillis shortest time between two elements, except before the last one; 0 for no pause
      */
+    @SuppressWarnings("ReferenceEquality") // an unchanged result is the same object
     <E> Flux<E> flux(ElementFactory<T, E> elementFactory, long pauseMillis) {
         return subscribers.<E>flux(actual -> new ConflatedSubscription<E>(actual, subscribers) {
             private @Nullable T emitted;

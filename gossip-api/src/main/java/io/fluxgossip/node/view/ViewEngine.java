@@ -341,6 +341,7 @@ public final class ViewEngine {
     }
 
     /** The computation of one query. */
+    @SuppressWarnings("ReferenceEquality") // an input without changes returns the same object
     private abstract class Stage<T> {
         final long number = stageCount++;
         final List<Stage<?>> inputs;

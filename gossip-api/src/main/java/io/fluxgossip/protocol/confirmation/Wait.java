@@ -132,6 +132,7 @@ final class Wait {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the marker is recognized by its identity
     private void run() {
         if (machine == TOPIC_NOT_OPEN) {
             machine = factory.of(goal, this).orElse(TOPIC_NOT_OPEN);

@@ -2,6 +2,7 @@ package io.fluxgossip.protocol.context;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A map with a maximum size. If it is full, the entry that was put longest ago is removed. */
 public final class RecentMap<K, V> extends LinkedHashMap<K, V> {
@@ -15,7 +16,7 @@ public final class RecentMap<K, V> extends LinkedHashMap<K, V> {
     }
 
     @Override
-    public V put(K key, V value) {
+    public @Nullable V put(K key, V value) {
         V before = remove(key);
         super.put(key, value);
         return before;

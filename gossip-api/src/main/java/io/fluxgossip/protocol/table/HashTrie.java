@@ -137,7 +137,7 @@ public final class HashTrie<K extends Comparable<K>, V> {
     /** Returns the keys in hash order. The iterator copies nothing, so the first keys of a large map are cheap. */
     public Iterator<K> keys() {
         return new Iterator<>() {
-            /** The subtrees that have not been read, the next one first. */
+            // The subtrees that have not been read, the next one first.
             private final Deque<Node<K, V>> unread = new ArrayDeque<>(List.of(root));
 
             private Iterator<Leaf<K, V>> leaves = Collections.emptyIterator();

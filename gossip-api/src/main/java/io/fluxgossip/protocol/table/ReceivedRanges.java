@@ -165,6 +165,7 @@ public final class ReceivedRanges {
     }
 
     /** Turns all refused writes into gaps, so that peers send them again. The held ranges between them stay known. */
+    @SuppressWarnings("ReferenceEquality") // only asks whether this is a copy
     public void forgetRefused() {
         Map<Long, Long> held = heldOutOfOrder();
         knownUpTo = watermark();

@@ -9,8 +9,8 @@ import io.fluxgossip.protocol.context.Timer;
 import io.fluxgossip.protocol.membership.Peers;
 import io.fluxgossip.protocol.store.History;
 import io.fluxgossip.protocol.store.Replica;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -102,11 +102,11 @@ public final class DroppedValues {
         if (attempts % 2 == 0) {
             return List.of(new FromAnyPeer(knownBefore(due)));
         }
-        List<Request> requests = new ArrayList<>();
-        due.stream()
-                .collect(Collectors.groupingBy(history -> history.origin().life(), TreeMap::new, Collectors.toList()))
-                .forEach((owner, histories) -> requests.add(new FromOwner(owner, knownBefore(histories))));
-        return requests;
+        Map<NodeId, List<History>> byOwner = due.stream()
+                .collect(Collectors.groupingBy(history -> history.origin().life(), TreeMap::new, Collectors.toList()));
+        return byOwner.entrySet().stream()
+                .<Request>map(owned -> new FromOwner(owned.getKey(), knownBefore(owned.getValue())))
+                .toList();
     }
 
     /** Returns the digest with the watermarks of these histories lowered to before their dropped values. */

@@ -84,7 +84,7 @@ class QuorumMembersTest {
     }
 
     /** What a new node knows of a member that it has not met. */
-    private enum Evidence {
+    enum Evidence {
         NO_SIZE,
         COUNTED,
         DIALLED

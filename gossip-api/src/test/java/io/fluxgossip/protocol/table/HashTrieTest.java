@@ -134,7 +134,7 @@ class HashTrieTest {
                 other = other.with(new Key(random.nextInt(2_000), 1 << 20), "other");
             }
             List<Key> toTake = differences(one, other);
-            toTake.sort(Comparator.comparing(key -> key.number() * 31 % 17));
+            toTake.sort(Comparator.comparingInt(key -> key.number() * 31 % 17));
             for (Key key : toTake) {
                 one = one.withValueFrom(other, key);
             }

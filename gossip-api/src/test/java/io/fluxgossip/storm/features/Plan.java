@@ -171,13 +171,18 @@ record Plan(long seed, int members, Set<Feature> features, List<Step> steps) {
             return steps;
         }
 
+        private int lowerOfTwoDraws(int bound) {
+            int first = random.nextInt(bound);
+            return Math.min(first, random.nextInt(bound));
+        }
+
         private void add(Action action, int member) {
             boolean hitsObserver = plan.has(Feature.OBSERVERS) && random.nextInt(4) == 0;
             int node = hitsObserver && (action == Action.PAUSE || action == Action.SET_CLOCK) ? 0 : member;
             int target = switch (action) {
                 case PARTITION -> random.nextInt(2 << Math.min(plan.members, Step.SIDE_BITS - 1));
                 case CUT_PAIR, CUT_ONE_WAY -> member();
-                default -> Math.min(random.nextInt(8), random.nextInt(8));
+                default -> lowerOfTwoDraws(8);
             };
             int amount = switch (action) {
                 case PAUSE -> random.nextInt(random.nextBoolean() ? 5_000 : 60_000);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class GuideBehindNginxTest {
             openTabs(launch(playwright), shop);
             expectEachTabToFollow("started", shop, Duration.ofSeconds(60));
 
-            visitors.remove("user-" + VISITORS).close();
+            Objects.requireNonNull(visitors.remove("user-" + VISITORS)).close();
             for (int instance = 0; instance < 2; instance++) {
                 shop.terminate(instance);
                 shop.start(instance);
@@ -218,7 +219,8 @@ class GuideBehindNginxTest {
 
     private long countChatsWith(String word) {
         return chatters.stream()
-                .filter(tab -> (Boolean) tab.evaluate("word => logged.some(line => line.includes(word))", word))
+                .filter(tab ->
+                        Boolean.TRUE.equals(tab.evaluate("word => logged.some(line => line.includes(word))", word)))
                 .count();
     }
 }

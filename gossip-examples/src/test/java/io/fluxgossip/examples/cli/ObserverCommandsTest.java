@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -434,7 +435,7 @@ class ObserverCommandsTest {
                 "UTF-16LE|%s%s"
             })
     @Tag("slow")
-    void importReadsWhatOtherToolsWriteAndWarnsOfUnknownFields(String charset, String layout, @TempDir Path folder)
+    void importReadsWhatOtherToolsWriteAndWarnsOfUnknownFields(Charset charset, String layout, @TempDir Path folder)
             throws IOException {
         String text = layout.formatted(
                 "{\r\n  \"key\": \"a\",\r\n  \"value\": \"é\",\r\n  \"expires\": null\r\n}",

@@ -76,7 +76,7 @@ public final class MutualProof {
 
     /** Seeds the random generator, which may block and must not happen on an event loop. */
     public static void prepare() {
-        Bytes unused = nonce();
+        var _ = nonce();
     }
 
     private static Bytes nonce() {

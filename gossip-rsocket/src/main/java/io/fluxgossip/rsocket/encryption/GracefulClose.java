@@ -34,7 +34,7 @@ public final class GracefulClose extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        Future<?> unused = context.executor().schedule(() -> closeNow(context), LINGER_SECONDS, TimeUnit.SECONDS);
+        Future<?> _ = context.executor().schedule(() -> closeNow(context), LINGER_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -56,6 +56,7 @@ final class FieldWriter {
     }
 
     /** Whether the buffer holds the frame of this message, compared by identity. */
+    @SuppressWarnings("ReferenceEquality") // equal messages would cost more to compare than to encode
     boolean holdsFrameOf(Object message) {
         return encodedMessage == message;
     }

@@ -96,6 +96,7 @@ final class ClusterEvents implements ApplicationListener<ApplicationEvent>, Smar
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // an equal event may be a new one
     public void onApplicationEvent(ApplicationEvent event) {
         Object payload = event instanceof PayloadApplicationEvent<?> wrapper ? wrapper.getPayload() : event;
         if (event != RECEIVED.get() && isMarked(payload.getClass())) {

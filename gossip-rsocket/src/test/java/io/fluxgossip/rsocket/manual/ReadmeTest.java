@@ -34,6 +34,10 @@ class ReadmeTest {
 
     @Test
     void examplePrintsTheShownLinesAndEnds() throws IOException {
+        assertExamplePrintsTheShownLines();
+    }
+
+    private void assertExamplePrintsTheShownLines() throws IOException {
         assertThat(run())
                 .containsSubsequence(blocks("text").get(0).lines().toList())
                 .noneMatch(line -> line.contains("ERROR"));
@@ -70,7 +74,7 @@ class ReadmeTest {
     @RepeatedTest(20)
     @Tag("long")
     void examplePrintsThemInEachRun() throws IOException {
-        examplePrintsTheShownLinesAndEnds();
+        assertExamplePrintsTheShownLines();
     }
 
     private List<String> run() throws IOException {

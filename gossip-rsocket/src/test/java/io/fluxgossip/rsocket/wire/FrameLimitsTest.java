@@ -225,7 +225,8 @@ class FrameLimitsTest {
 
     @Test
     void memberStateWithUnknownStatusIsRefused() {
-        accepted(memberState(MEMBER_STATE.toBuilder().setStateValue(3).build()));
+        accepted(memberState(
+                MEMBER_STATE.toBuilder().setState(Proto.MemberState.State.LEFT).build()));
         refused(
                 memberState(MEMBER_STATE.toBuilder().setStateValue(4).build()),
                 "a member is in state 4, known are 0 to 3");

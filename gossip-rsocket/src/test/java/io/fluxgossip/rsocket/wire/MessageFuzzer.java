@@ -60,12 +60,10 @@ public final class MessageFuzzer {
             }
         }
         core.linkUp(NOW, MemberState.of(PEER, "", Map.of()), true);
-        if (message instanceof Message.Exchange exchange) {
-            core.answer(NOW, PEER, exchange);
-        } else if (message instanceof Message.Request request) {
-            core.pieces(PEER, request).next(NOW);
-        } else {
-            core.receive(NOW, PEER, (Message.News) message);
+        switch (message) {
+            case Message.Exchange exchange -> core.answer(NOW, PEER, exchange);
+            case Message.Request request -> core.pieces(PEER, request).next(NOW);
+            case Message.News news -> core.receive(NOW, PEER, news);
         }
     }
 
@@ -75,19 +73,17 @@ public final class MessageFuzzer {
     }
 
     private static List<String> topicsOf(Message message) {
-        if (message instanceof Message.Exchange exchange) {
-            return exchange.requests().stream().map(DigestRequest::topic).toList();
-        } else if (message instanceof Message.Answer answer) {
-            return answer.responses().stream().map(DigestResponse::topic).toList();
-        } else if (message instanceof Message.Piece piece) {
-            return List.of(piece.topic());
-        } else if (message instanceof Message.Request request) {
-            return List.of(request.topic());
-        } else if (message instanceof Message.ReceiptRequest request) {
-            return List.of(request.topic());
-        } else if (message instanceof Message.Announce announce) {
-            return List.of(announce.topic());
-        }
-        return message instanceof Message.Push push ? List.of(push.topic()) : List.of();
+        return switch (message) {
+            case Message.Exchange exchange ->
+                exchange.requests().stream().map(DigestRequest::topic).toList();
+            case Message.Answer answer ->
+                answer.responses().stream().map(DigestResponse::topic).toList();
+            case Message.Piece piece -> List.of(piece.topic());
+            case Message.Request request -> List.of(request.topic());
+            case Message.ReceiptRequest request -> List.of(request.topic());
+            case Message.Announce announce -> List.of(announce.topic());
+            case Message.Push push -> List.of(push.topic());
+            default -> List.of();
+        };
     }
 }

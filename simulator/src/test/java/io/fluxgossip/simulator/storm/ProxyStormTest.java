@@ -77,21 +77,21 @@ class ProxyStormTest {
         private String fault(int kind) {
             String one = names.get(random.nextInt(names.size()));
             boolean isRefused = random.nextBoolean();
-            switch (kind) {
+            return switch (kind) {
                 case 0 -> {
                     Duration outage = ofSeconds(random.nextInt(1, 5));
                     names.forEach(name -> simulation.blockInbound(name, outage, isRefused));
-                    return (isRefused ? "refusals for " : "resets for ") + outage;
+                    yield (isRefused ? "refusals for " : "resets for ") + outage;
                 }
                 case 1 -> {
                     simulation.blockInbound(one, ofSeconds(40), isRefused);
-                    return one + " only dialled out";
+                    yield one + " only dialled out";
                 }
                 default -> {
                     simulation.pause(one, ofSeconds(15));
-                    return "a pause of " + one;
+                    yield "a pause of " + one;
                 }
-            }
+            };
         }
     }
 }
