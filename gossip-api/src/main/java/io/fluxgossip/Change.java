@@ -7,24 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** An event of {@link Topic#changes()}: a key has a new value or none, or the current entries have been emitted. */
 public sealed interface Change<K, V> {
 
-    /** Calls the method of {@code cases} for this kind of change, and returns its result. */
-    <R> R read(Cases<K, V, R> cases);
-
-    /** A function with one method for each kind of change. */
-    interface Cases<K, V, R> {
-        /** Called for {@link Put}. */
-        R put(Put<K, V> put);
-
-        /** Called for {@link Removed}. */
-        R removed(Removed<K, V> removed);
-
-        /** Called for {@link Unreadable}. */
-        R unreadable(Unreadable<K, V> unreadable);
-
-        /** Called for {@link CaughtUp}. */
-        R caughtUp(CaughtUp<K, V> caughtUp);
-    }
-
     /**
      * A key has a new value.
      *
@@ -35,12 +17,7 @@ public sealed interface Change<K, V> {
      *     be false for a lost write too: see {@link Topic#conflicts}
      */
     record Put<K, V>(K key, V value, @Nullable V previous, Version version, boolean concurrent)
-            implements Change<K, V> {
-        @Override
-        public <R> R read(Cases<K, V, R> cases) {
-            return cases.put(this);
-        }
-    }
+            implements Change<K, V> {}
 
     /**
      * A key that this subscriber has seen has no value any more.
@@ -49,12 +26,7 @@ public sealed interface Change<K, V> {
      * @param version the version of the delete. It is that of the removed value if the value has expired, or if the
      *     delete has already been purged or superseded
      */
-    record Removed<K, V>(K key, @Nullable V previous, Version version, Cause cause) implements Change<K, V> {
-        @Override
-        public <R> R read(Cases<K, V, R> cases) {
-            return cases.removed(this);
-        }
-    }
+    record Removed<K, V>(K key, @Nullable V previous, Version version, Cause cause) implements Change<K, V> {}
 
     /** The reason why a key has no value any more. */
     enum Cause {
@@ -75,21 +47,11 @@ public sealed interface Change<K, V> {
      * @param value the encoded bytes
      * @param previous the value that this subscriber saw last, null if there was none or it could not be read
      */
-    record Unreadable<K, V>(K key, Bytes value, @Nullable V previous, Version version) implements Change<K, V> {
-        @Override
-        public <R> R read(Cases<K, V, R> cases) {
-            return cases.unreadable(this);
-        }
-    }
+    record Unreadable<K, V>(K key, Bytes value, @Nullable V previous, Version version) implements Change<K, V> {}
 
     /**
      * All entries that existed at the time of subscribing have been emitted; the following events are changes. It is
      * emitted exactly once.
      */
-    record CaughtUp<K, V>() implements Change<K, V> {
-        @Override
-        public <R> R read(Cases<K, V, R> cases) {
-            return cases.caughtUp(this);
-        }
-    }
+    record CaughtUp<K, V>() implements Change<K, V> {}
 }

@@ -81,7 +81,7 @@ final class Descriptions extends TreePathScanner<@Nullable Void, String> {
                 .anyMatch(
                         annotation -> annotation.getAnnotationType().toString().equals("Override"));
         boolean ofRecord = method.getReturnType() == null && isIn(Tree.Kind.RECORD);
-        if (isPublic(method.getModifiers()) && !inherits && !ofRecord && !type.endsWith("Cases.")) {
+        if (isPublic(method.getModifiers()) && !inherits && !ofRecord) {
             recordIfMissing(type + method.getName());
         }
         return null;

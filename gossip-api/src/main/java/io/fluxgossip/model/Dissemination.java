@@ -7,9 +7,6 @@ import java.util.Objects;
 /** Selects the peers to which a node pushes an update of a topic in sync mode. */
 public sealed interface Dissemination {
 
-    /** Calls the method of {@code cases} for this kind of dissemination, and returns its result. */
-    <R> R read(Cases<R> cases);
-
     /**
      * Reads what {@code toString} writes, and shorter forms: {@code auto}, {@code direct}, {@code flood(ring)}, {@code
      * tree}, {@code tree(random5,500ms)}, {@code rumor(3,200ms,useless:2)}.
@@ -18,24 +15,6 @@ public sealed interface Dissemination {
      */
     static Dissemination parse(String text) {
         return DisseminationParser.dissemination(text);
-    }
-
-    /** A function with one method for each kind of dissemination. */
-    interface Cases<R> {
-        /** Called for {@link Flood}. */
-        R flood(Flood flood);
-
-        /** Called for {@link Direct}. */
-        R direct(Direct direct);
-
-        /** Called for {@link Rumor}. */
-        R rumor(Rumor rumor);
-
-        /** Called for {@link Tree}. */
-        R tree(Tree tree);
-
-        /** Called for {@link Auto}. */
-        R auto(Auto auto);
     }
 
     /** To all neighbours but the one it came from. Reaches everyone as long as the graph is connected. */
@@ -50,10 +29,6 @@ public sealed interface Dissemination {
 
     /** The writer pushes to all members: see {@link #direct()}. */
     record Direct() implements Dissemination {
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.direct(this);
-        }
 
         @Override
         public String toString() {
@@ -65,11 +40,6 @@ public sealed interface Dissemination {
     record Flood(Topology topology) implements Dissemination {
         public Flood {
             Objects.requireNonNull(topology, "topology");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.flood(this);
         }
 
         @Override
@@ -109,11 +79,6 @@ public sealed interface Dissemination {
         }
 
         @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.rumor(this);
-        }
-
-        @Override
         public String toString() {
             return "rumor(" + fanout + "," + interval.toMillis() + "ms," + stop + ")";
         }
@@ -147,11 +112,6 @@ public sealed interface Dissemination {
         }
 
         @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.tree(this);
-        }
-
-        @Override
         public String toString() {
             return "tree(" + overlay + "," + graftAfter.toMillis() + "ms)";
         }
@@ -174,11 +134,6 @@ public sealed interface Dissemination {
         public static final int SMALL = 32;
 
         @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.auto(this);
-        }
-
-        @Override
         public String toString() {
             return "auto";
         }
@@ -186,24 +141,6 @@ public sealed interface Dissemination {
 
     /** The rule by which a node stops pushing a rumor. */
     sealed interface Stop {
-
-        /** Calls the method of {@code rules} for this kind of rule, and returns its result. */
-        <R> R read(Rules<R> rules);
-
-        /** A function with one method for each kind of rule. */
-        interface Rules<R> {
-            /** Called for {@link Never}. */
-            R never(Never never);
-
-            /** Called for {@link Sends}. */
-            R sends(Sends sends);
-
-            /** Called for {@link Useless}. */
-            R useless(Useless useless);
-
-            /** Called for {@link Coin}. */
-            R coin(Coin coin);
-        }
 
         /** Reads {@code never}, {@code sends:8}, {@code useless:2} or {@code coin:4}. */
         static Stop parse(String text) {
@@ -232,10 +169,6 @@ public sealed interface Dissemination {
 
         /** Pushes go on: see {@link #never()}. */
         record Never() implements Stop {
-            @Override
-            public <R> R read(Rules<R> rules) {
-                return rules.never(this);
-            }
 
             @Override
             public String toString() {
@@ -247,11 +180,6 @@ public sealed interface Dissemination {
         record Sends(int times) implements Stop {
             public Sends {
                 positive("times", times);
-            }
-
-            @Override
-            public <R> R read(Rules<R> rules) {
-                return rules.sends(this);
             }
 
             @Override
@@ -267,11 +195,6 @@ public sealed interface Dissemination {
             }
 
             @Override
-            public <R> R read(Rules<R> rules) {
-                return rules.useless(this);
-            }
-
-            @Override
             public String toString() {
                 return "useless:" + rounds;
             }
@@ -281,11 +204,6 @@ public sealed interface Dissemination {
         record Coin(int k) implements Stop {
             public Coin {
                 positive("k", k);
-            }
-
-            @Override
-            public <R> R read(Rules<R> rules) {
-                return rules.coin(this);
             }
 
             @Override

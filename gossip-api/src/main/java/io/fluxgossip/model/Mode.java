@@ -12,21 +12,6 @@ import java.util.StringJoiner;
  */
 public sealed interface Mode {
 
-    /** Calls the method of {@code cases} for this kind of mode, and returns its result. */
-    <R> R read(Cases<R> cases);
-
-    /** A function with one method for each kind of mode. */
-    interface Cases<R> {
-        /** Called for {@link Sync}. */
-        R sync(Sync sync);
-
-        /** Called for {@link Adaptive}. */
-        R adaptive(Adaptive adaptive);
-
-        /** Called for {@link Async}. */
-        R async(Async async);
-    }
-
     /**
      * Interval of the exchanges that repair lost pushes in sync and adaptive mode: 1 s.
      */
@@ -114,11 +99,6 @@ public sealed interface Mode {
         }
 
         @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.sync(this);
-        }
-
-        @Override
         public String toString() {
             return "sync" + detailsOf(this, window);
         }
@@ -161,11 +141,6 @@ public sealed interface Mode {
         }
 
         @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.adaptive(this);
-        }
-
-        @Override
         public String toString() {
             return "adaptive" + detailsOf(this, worstLatency);
         }
@@ -184,11 +159,6 @@ public sealed interface Mode {
         @Override
         public boolean pushes() {
             return false;
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.async(this);
         }
 
         @Override

@@ -1,12 +1,14 @@
 package io.fluxgossip.node;
 
 import io.fluxgossip.GossipNode;
+import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.node.health.LimitWatch;
 import io.fluxgossip.node.member.Members;
 import io.fluxgossip.node.member.Waits;
 import io.fluxgossip.protocol.context.Effect;
 import java.time.Duration;
+import java.util.function.Consumer;
 import reactor.util.Logger;
 import reactor.util.Loggers;
 
@@ -15,44 +17,41 @@ import reactor.util.Loggers;
  * only informs the node, for example that a member has changed or a write is confirmed.
  */
 record ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits waits, Meters meters, LimitWatch limits)
-        implements Effect.Listener {
+        implements Consumer<Effect.Report> {
 
     private static final Logger LOG = Loggers.getLogger(GossipNode.class);
 
-    /** Passes a topic's new mode to the topic. */
     @Override
-    public void switched(Effect.Switched switched) {
-        topics.ifOpen(switched.topic(), topic -> topic.onModeSwitched(switched.mode()));
+    public void accept(Effect.Report report) {
+        switch (report) {
+            case Effect.Progress progress -> waits.onProgress(progress);
+            case Effect.MemberChanged changed -> {
+                members.update(changed.now());
+                topics.onMembersChanged();
+            }
+            case Effect.Forgotten(NodeId member) -> {
+                members.forget(member.name());
+                topics.onMembersChanged();
+            }
+            case Effect.Switched(String name, Mode mode) -> topics.ifOpen(name, topic -> topic.onModeSwitched(mode));
+            case Effect.Agreed agreed -> topics.ifOpen(agreed.topic(), topic -> topic.onAgreement(agreed));
+            case Effect.WindowChanged(String name, long millis) ->
+                topics.ifOpen(name, topic -> topic.setWindow(Duration.ofMillis(millis)));
+            case Effect.Unreached unreached -> onUnreached(unreached);
+            case Effect.ZonesUnused(String name, String reason) ->
+                LOG.warn(
+                        "{} does not use zones for topic '{}', so its writes may cross between them many times: {}",
+                        self,
+                        name,
+                        reason);
+            case Effect.Refused(String reason) -> {
+                meters.refused(reason);
+                limits.onRefusal();
+            }
+        }
     }
 
-    @Override
-    public void memberChanged(Effect.MemberChanged changed) {
-        members.update(changed.now());
-        topics.onMembersChanged();
-    }
-
-    /** Passes on how many members hold the same state of a topic as this node. */
-    @Override
-    public void agreed(Effect.Agreed agreed) {
-        topics.ifOpen(agreed.topic(), topic -> topic.onAgreement(agreed));
-    }
-
-    /** Removes a member that failed or left long ago. */
-    @Override
-    public void forgotten(Effect.Forgotten forgotten) {
-        members.forget(forgotten.member().name());
-        topics.onMembersChanged();
-    }
-
-    /** Passes on the time for which a topic collects its writes before it pushes them. */
-    @Override
-    public void windowChanged(Effect.WindowChanged changed) {
-        topics.ifOpen(changed.topic(), topic -> topic.setWindow(Duration.ofMillis(changed.windowMillis())));
-    }
-
-    /** Passes on how many members the pushes of a topic cannot reach, and logs a warning if there are any. */
-    @Override
-    public void unreached(Effect.Unreached unreached) {
+    private void onUnreached(Effect.Unreached unreached) {
         topics.ifOpen(unreached.topic(), topic -> topic.setUnreachedMembers(unreached.members()));
         if (unreached.members() > 0) {
             LOG.warn(
@@ -63,26 +62,5 @@ record ReportDispatcher(NodeId self, LocalTopics topics, Members members, Waits 
                     unreached.members(),
                     unreached.example());
         }
-    }
-
-    @Override
-    public void zonesUnused(Effect.ZonesUnused unused) {
-        LOG.warn(
-                "{} does not use zones for topic '{}', so its writes may cross between them many times: {}",
-                self,
-                unused.topic(),
-                unused.reason());
-    }
-
-    @Override
-    public void progress(Effect.Progress progress) {
-        waits.onProgress(progress);
-    }
-
-    /** Counts and logs that the core has refused something that a peer sent. */
-    @Override
-    public void refused(Effect.Refused refused) {
-        meters.refused(refused.reason());
-        limits.onRefusal();
     }
 }

@@ -153,27 +153,13 @@ class CodecFailureTest {
     }
 
     private static String text(Change<String, String> change) {
-        return change.read(new Change.Cases<>() {
-            @Override
-            public String put(Change.Put<String, String> put) {
-                return put.key() + " is " + put.value() + ", was " + put.previous();
-            }
-
-            @Override
-            public String removed(Change.Removed<String, String> removed) {
-                return removed.key() + " is gone, was " + removed.previous();
-            }
-
-            @Override
-            public String unreadable(Change.Unreadable<String, String> unreadable) {
-                return unreadable.key() + " is unreadable: " + unreadable.value() + ", was " + unreadable.previous();
-            }
-
-            @Override
-            public String caughtUp(Change.CaughtUp<String, String> caughtUp) {
-                return "caught up";
-            }
-        });
+        return switch (change) {
+            case Change.Put<String, String> put -> put.key() + " is " + put.value() + ", was " + put.previous();
+            case Change.Removed<String, String> removed -> removed.key() + " is gone, was " + removed.previous();
+            case Change.Unreadable<String, String> unreadable ->
+                unreadable.key() + " is unreadable: " + unreadable.value() + ", was " + unreadable.previous();
+            case Change.CaughtUp<String, String> _ -> "caught up";
+        };
     }
 
     /** Reactor rethrows errors that are fatal to the JVM: the error reaches the thread, and the subscription ends. */

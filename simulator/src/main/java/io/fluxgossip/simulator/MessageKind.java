@@ -20,83 +20,6 @@ public enum MessageKind {
     RECEIPT_REQUEST("receiptRequest"),
     RECEIPT_ANSWER("receiptAnswer");
 
-    private static final Message.Cases<MessageKind> KINDS = new Message.Cases<>() {
-        @Override
-        public MessageKind push(Message.Push push) {
-            return PUSH;
-        }
-
-        @Override
-        public MessageKind exchange(Message.Exchange exchange) {
-            return EXCHANGE;
-        }
-
-        @Override
-        public MessageKind answer(Message.Answer answer) {
-            return ANSWER;
-        }
-
-        @Override
-        public MessageKind stateRequest(Message.StateRequest request) {
-            return STATE_REQUEST;
-        }
-
-        @Override
-        public MessageKind state(Message.State state) {
-            return STATE;
-        }
-
-        @Override
-        public MessageKind sketchRequest(Message.SketchRequest request) {
-            return SKETCH_REQUEST;
-        }
-
-        @Override
-        public MessageKind stateSketchRequest(Message.StateSketchRequest request) {
-            return STATE_SKETCH_REQUEST;
-        }
-
-        @Override
-        public MessageKind stateSymbols(Message.StateSymbols symbols) {
-            return STATE_SYMBOLS;
-        }
-
-        @Override
-        public MessageKind symbols(Message.Symbols symbols) {
-            return SYMBOLS;
-        }
-
-        @Override
-        public MessageKind announce(Message.Announce announce) {
-            return ANNOUNCE;
-        }
-
-        @Override
-        public MessageKind prune(Message.Prune prune) {
-            return PRUNE;
-        }
-
-        @Override
-        public MessageKind pingReq(Message.PingReq pingReq) {
-            return PING_REQ;
-        }
-
-        @Override
-        public MessageKind indirectAck(Message.IndirectAck indirectAck) {
-            return INDIRECT_ACK;
-        }
-
-        @Override
-        public MessageKind receiptRequest(Message.ReceiptRequest request) {
-            return RECEIPT_REQUEST;
-        }
-
-        @Override
-        public MessageKind receiptAnswer(Message.ReceiptAnswer answer) {
-            return RECEIPT_ANSWER;
-        }
-    };
-
     private final String word;
 
     MessageKind(String word) {
@@ -104,7 +27,23 @@ public enum MessageKind {
     }
 
     public static MessageKind of(Message message) {
-        return message.read(KINDS);
+        return switch (message) {
+            case Message.Push _ -> PUSH;
+            case Message.Exchange _ -> EXCHANGE;
+            case Message.Answer _ -> ANSWER;
+            case Message.StateRequest _ -> STATE_REQUEST;
+            case Message.State _ -> STATE;
+            case Message.SketchRequest _ -> SKETCH_REQUEST;
+            case Message.StateSketchRequest _ -> STATE_SKETCH_REQUEST;
+            case Message.StateSymbols _ -> STATE_SYMBOLS;
+            case Message.Symbols _ -> SYMBOLS;
+            case Message.Announce _ -> ANNOUNCE;
+            case Message.Prune _ -> PRUNE;
+            case Message.PingReq _ -> PING_REQ;
+            case Message.IndirectAck _ -> INDIRECT_ACK;
+            case Message.ReceiptRequest _ -> RECEIPT_REQUEST;
+            case Message.ReceiptAnswer _ -> RECEIPT_ANSWER;
+        };
     }
 
     /** Returns the name used in the JSON output of the command line. */

@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node: a core, and the code that performs its effects on the virtual network. */
-public final class SimulatedNode implements Effect.Handler, Effect.Listener, NodeView {
+public final class SimulatedNode implements NodeView {
 
     /** A node's access to the other nodes of the simulation. */
     interface Others {
@@ -231,22 +231,12 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
         }
     }
 
-    @Override
-    public void connect(Effect.Connect connect) {
-        others.connect(this, connect.peer());
-    }
-
-    /** Connections of this network are never silent by themselves, so a new one would change nothing. */
-    @Override
-    public void renew(Effect.Renew renew) {}
-
     void unreachable(NodeId peer, boolean isRefused) {
         at(world.micros(), () -> carryOut("unreachable", peer, core.unreachable(now(), peer, isRefused)));
     }
 
     /** Closes a connection. The peer notices it after all messages in flight have arrived. */
-    @Override
-    public void disconnect(Effect.Disconnect disconnect) {
+    private void disconnect(Effect.Disconnect disconnect) {
         Long connection = connections.remove(disconnect.peer());
         SimulatedNode peer = others.find(disconnect.peer());
         if (connection != null && peer != null) {
@@ -319,12 +309,32 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
      */
     void carryOut(String input, Object detail, List<Effect> effects) {
         world.trace(id, input, detail);
-        effects.forEach(effect -> effect.on(this));
+        effects.forEach(this::perform);
         world.observer().stepped(this);
     }
 
-    @Override
-    public void send(Effect.Send push) {
+    private void perform(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> send(send);
+            case Effect.Ask ask -> exchanges.ask(ask);
+            case Effect.Stream stream -> stream(stream);
+            case Effect.Arm arm -> at(world.after(arm.delayMillis()), () -> exchanges.fired(arm.timer()));
+            case Effect.Connect connect -> others.connect(this, connect.peer());
+            case Effect.Renew _ -> {} // Connections of this network are never silent by themselves.
+            case Effect.Disconnect disconnect -> disconnect(disconnect);
+            case Effect.Progress progress -> progress(progress);
+            case Effect.Changed changed -> world.observer().changed(this, changed);
+            case Effect.Switched switched -> world.observer().switched(this, switched);
+            case Effect.MemberChanged changed -> world.observer().memberChanged(this, changed);
+            case Effect.Agreed agreed -> world.observer().agreed(this, agreed);
+            case Effect.WindowChanged changed -> world.observer().windowChanged(this, changed);
+            case Effect.Unreached unreached -> world.observer().unreached(this, unreached);
+            case Effect.Refused refused -> world.observer().refused(this, refused);
+            case Effect.Forgotten _, Effect.ZonesUnused _ -> {}
+        }
+    }
+
+    private void send(Effect.Send push) {
         Message.Notice message = push.message();
         world.observer().sent(this, push.peer(), message);
         long connection = connectionTo(push.peer());
@@ -354,13 +364,7 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
         return Long.valueOf(connection).equals(connections.get(peer));
     }
 
-    @Override
-    public void ask(Effect.Ask ask) {
-        exchanges.ask(ask);
-    }
-
-    @Override
-    public void stream(Effect.Stream stream) {
+    private void stream(Effect.Stream stream) {
         world.observer().sent(this, stream.peer(), stream.message());
         StateStream download =
                 new StateStream(world, this, stream.peer(), stream.message(), connectionTo(stream.peer()));
@@ -373,51 +377,7 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
         }
     }
 
-    @Override
-    public void arm(Effect.Arm arm) {
-        at(world.after(arm.delayMillis()), () -> exchanges.fired(arm.timer()));
-    }
-
-    @Override
-    public void changed(Effect.Changed changed) {
-        world.observer().changed(this, changed);
-    }
-
-    @Override
-    public void switched(Effect.Switched switched) {
-        world.observer().switched(this, switched);
-    }
-
-    @Override
-    public void report(Effect.Report report) {
-        report.passTo(this);
-    }
-
-    @Override
-    public void memberChanged(Effect.MemberChanged changed) {
-        world.observer().memberChanged(this, changed);
-    }
-
-    @Override
-    public void agreed(Effect.Agreed agreed) {
-        world.observer().agreed(this, agreed);
-    }
-
-    @Override
-    public void forgotten(Effect.Forgotten forgotten) {}
-
-    @Override
-    public void windowChanged(Effect.WindowChanged changed) {
-        world.observer().windowChanged(this, changed);
-    }
-
-    @Override
-    public void unreached(Effect.Unreached unreached) {
-        world.observer().unreached(this, unreached);
-    }
-
-    @Override
-    public void progress(Effect.Progress progress) {
+    private void progress(Effect.Progress progress) {
         Sought write = Objects.requireNonNull(sought.get(progress.call()));
         progress.receipts().forEach((member, receipt) -> {
             if (write.receipts().put(member, receipt) != receipt) {
@@ -427,11 +387,6 @@ public final class SimulatedNode implements Effect.Handler, Effect.Listener, Nod
         if (progress.status() == WaitStatus.MET) {
             at(world.micros(), () -> carryOut("cancel", progress.call(), core.cancel(now(), progress.call())));
         }
-    }
-
-    @Override
-    public void refused(Effect.Refused refused) {
-        world.observer().refused(this, refused);
     }
 
     @Override

@@ -42,7 +42,7 @@ class LinksTest {
         return simulation.startAll(NodeNames.of(nodes), topic);
     }
 
-    private static final Mode QUIET = Mode.sync().repairEvery(Duration.ofDays(1));
+    private static final Mode.Sync QUIET = Mode.sync().repairEvery(Duration.ofDays(1));
 
     @Test
     void onlyNeighboursAreConnected() {
@@ -54,30 +54,12 @@ class LinksTest {
     @Test
     void idleConnectionsToFormerNeighboursAreClosed() {
         List<SimulatedNode> nodes = start(30, QUIET, Dissemination.flood(Topology.ring()));
-        nodes.get(0).switchTo(TOPIC, QUIET.read(new ToDirect()), Scope.LOCAL);
+        nodes.get(0).switchTo(TOPIC, QUIET.by(Dissemination.direct()), Scope.LOCAL);
         simulation.advance(Duration.ofSeconds(1));
         assertThat(nodes.get(0).connections()).isEqualTo(16 + 1);
         nodes.get(0).switchTo(TOPIC, QUIET, Scope.LOCAL);
         simulation.advance(Duration.ofMinutes(2));
         assertThat(nodes.get(0).connections()).isEqualTo(2);
-    }
-
-    /** Changes the dissemination of a sync mode to direct. */
-    private static final class ToDirect implements Mode.Cases<Mode> {
-        @Override
-        public Mode sync(Mode.Sync sync) {
-            return sync.by(Dissemination.direct());
-        }
-
-        @Override
-        public Mode adaptive(Mode.Adaptive adaptive) {
-            return adaptive;
-        }
-
-        @Override
-        public Mode async(Mode.Async async) {
-            return async;
-        }
     }
 
     /** The writer keeps 16 connections, and opens up to 16 more at a time until their pushes are sent. */

@@ -55,7 +55,7 @@ final class Transcript implements Observer {
 
     @Override
     public void sent(NodeView from, NodeId to, Message message) {
-        String text = message.read(new Text());
+        String text = textOf(message);
         line(from.id(), "-> " + to.name() + "  " + text);
     }
 
@@ -104,106 +104,53 @@ final class Transcript implements Observer {
         return all.isEmpty() ? "nothing" : all;
     }
 
-    private final class Text implements Message.Cases<String> {
+    private String textOf(Message message) {
+        return switch (message) {
+            case Message.Push push -> "push " + delta(push.delta());
+            case Message.Announce announce -> "announce " + digest(announce.held());
+            case Message.Prune _ -> "prune";
+            case Message.PingReq pingReq -> "ping-req " + pingReq.target().name();
+            case Message.IndirectAck indirectAck ->
+                "indirect ack " + indirectAck.target().name();
+            case Message.ReceiptRequest request ->
+                "asks for a receipt of " + request.topic() + " "
+                        + request.origin().name();
+            case Message.ReceiptAnswer answer -> "receipt: " + answer.receipt();
+            case Message.Exchange exchange -> {
+                String summed = exchange.summary().hash() == 0 ? "" : "summary, ";
+                yield "asks: " + summed + names(exchange.requests().stream().map(this::request));
+            }
+            case Message.Answer answer ->
+                (answer.differs() ? "answers that it differs: " : "answers: ")
+                        + names(answer.responses().stream().map(this::response));
+            case Message.StateRequest request -> "requests state beyond " + digest(request.digest());
+            case Message.State state -> (state.last() ? "last piece " : "piece ") + delta(state.delta());
+            case Message.SketchRequest _ -> "requests symbols";
+            case Message.StateSketchRequest _ -> "requests symbols of the state";
+            case Message.StateSymbols symbols -> symbols.symbols().size() + " symbols of the state";
+            case Message.Symbols symbols -> symbols.symbols().size() + " symbols";
+        };
+    }
 
-        @Override
-        public String push(Message.Push push) {
-            return "push " + delta(push.delta());
-        }
+    private String request(DigestRequest request) {
+        return name(request)
+                + (request instanceof DigestRequest.Graft graft ? " " + digest(graft.digest()) : "")
+                + (request instanceof DigestRequest.Full full ? " " + digest(full.digest()) : "")
+                + (request instanceof DigestRequest.Fragment part ? " " + digest(part.digest()) : "");
+    }
 
-        @Override
-        public String announce(Message.Announce announce) {
-            return "announce " + digest(announce.held());
-        }
+    private String response(DigestResponse response) {
+        return name(response)
+                + (response instanceof DigestResponse.Differs differs ? " " + digest(differs.digest()) : "")
+                + (response instanceof DigestResponse.Lacking lacking ? lacking(lacking) : "");
+    }
 
-        @Override
-        public String prune(Message.Prune prune) {
-            return "prune";
-        }
+    private String lacking(DigestResponse.Lacking lacking) {
+        String wants = lacking.wants().watermarks().isEmpty() ? "" : ", wants " + digest(lacking.wants());
+        return " " + delta(lacking.delta()) + wants;
+    }
 
-        @Override
-        public String pingReq(Message.PingReq pingReq) {
-            return "ping-req " + pingReq.target().name();
-        }
-
-        @Override
-        public String indirectAck(Message.IndirectAck indirectAck) {
-            return "indirect ack " + indirectAck.target().name();
-        }
-
-        @Override
-        public String receiptRequest(Message.ReceiptRequest request) {
-            return "asks for a receipt of " + request.topic() + " "
-                    + request.origin().name();
-        }
-
-        @Override
-        public String receiptAnswer(Message.ReceiptAnswer answer) {
-            return "receipt: " + answer.receipt();
-        }
-
-        @Override
-        public String exchange(Message.Exchange exchange) {
-            String summed = exchange.summary().hash() == 0 ? "" : "summary, ";
-            return "asks: " + summed + names(exchange.requests().stream().map(this::request));
-        }
-
-        private String request(DigestRequest request) {
-            return name(request)
-                    + (request instanceof DigestRequest.Graft graft ? " " + digest(graft.digest()) : "")
-                    + (request instanceof DigestRequest.Full full ? " " + digest(full.digest()) : "")
-                    + (request instanceof DigestRequest.Fragment part ? " " + digest(part.digest()) : "");
-        }
-
-        @Override
-        public String answer(Message.Answer answer) {
-            return (answer.differs() ? "answers that it differs: " : "answers: ")
-                    + names(answer.responses().stream().map(this::response));
-        }
-
-        private String response(DigestResponse response) {
-            return name(response)
-                    + (response instanceof DigestResponse.Differs differs ? " " + digest(differs.digest()) : "")
-                    + (response instanceof DigestResponse.Lacking lacking ? lacking(lacking) : "");
-        }
-
-        private String lacking(DigestResponse.Lacking lacking) {
-            String wants = lacking.wants().watermarks().isEmpty() ? "" : ", wants " + digest(lacking.wants());
-            return " " + delta(lacking.delta()) + wants;
-        }
-
-        private String name(Object part) {
-            return part.getClass().getSimpleName();
-        }
-
-        @Override
-        public String stateRequest(Message.StateRequest request) {
-            return "requests state beyond " + digest(request.digest());
-        }
-
-        @Override
-        public String state(Message.State state) {
-            return (state.last() ? "last piece " : "piece ") + delta(state.delta());
-        }
-
-        @Override
-        public String sketchRequest(Message.SketchRequest request) {
-            return "requests symbols";
-        }
-
-        @Override
-        public String stateSketchRequest(Message.StateSketchRequest request) {
-            return "requests symbols of the state";
-        }
-
-        @Override
-        public String stateSymbols(Message.StateSymbols symbols) {
-            return symbols.symbols().size() + " symbols of the state";
-        }
-
-        @Override
-        public String symbols(Message.Symbols symbols) {
-            return symbols.symbols().size() + " symbols";
-        }
+    private String name(Object part) {
+        return part.getClass().getSimpleName();
     }
 }

@@ -119,28 +119,14 @@ final class RumorMongering extends Strategy {
 
     /** Applies the stop rule to a rumor, once before each round. */
     private boolean shouldStop(ActiveRumor rumor) {
-        return settings.stop().read(new Stop.Rules<Boolean>() {
-            @Override
-            public Boolean never(Stop.Never never) {
-                return false;
-            }
-
-            @Override
-            public Boolean sends(Stop.Sends sends) {
-                return rumor.sends() >= sends.times();
-            }
-
-            @Override
-            public Boolean useless(Stop.Useless useless) {
-                return rumor.countUselessRounds(RumorMongering.this::mayStillAnswer) >= useless.rounds()
+        return switch (settings.stop()) {
+            case Stop.Never _ -> false;
+            case Stop.Sends sends -> rumor.sends() >= sends.times();
+            case Stop.Useless useless ->
+                rumor.countUselessRounds(this::mayStillAnswer) >= useless.rounds()
                         || rumor.sends() >= MAX_ROUNDS * settings.fanout();
-            }
-
-            @Override
-            public Boolean coin(Stop.Coin coin) {
-                return rumor.sends() > 0 && context.random().nextInt(coin.k()) == 0;
-            }
-        });
+            case Stop.Coin coin -> rumor.sends() > 0 && context.random().nextInt(coin.k()) == 0;
+        };
     }
 
     /**

@@ -14,61 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Effect {
 
-    void on(Handler handler);
-
-    /** Performs each kind of effect. */
-    interface Handler {
-        void connect(Connect connect);
-
-        void renew(Renew renew);
-
-        void disconnect(Disconnect disconnect);
-
-        void send(Send send);
-
-        void ask(Ask ask);
-
-        void stream(Stream stream);
-
-        void arm(Arm arm);
-
-        void changed(Changed changed);
-
-        void report(Report report);
-    }
-
     /** An effect that only informs the node of something: a member has changed, a write is confirmed. */
-    sealed interface Report extends Effect {
-
-        void passTo(Listener listener);
-
-        @Override
-        default void on(Handler handler) {
-            handler.report(this);
-        }
-    }
-
-    /** Receives each kind of {@link Report}. */
-    interface Listener {
-
-        void memberChanged(MemberChanged changed);
-
-        void agreed(Agreed agreed);
-
-        void forgotten(Forgotten forgotten);
-
-        void switched(Switched switched);
-
-        void windowChanged(WindowChanged paced);
-
-        void unreached(Unreached unreached);
-
-        default void zonesUnused(ZonesUnused unused) {}
-
-        void refused(Refused refused);
-
-        void progress(Progress progress);
-    }
+    sealed interface Report extends Effect {}
 
     /**
      * Opens a connection to a member, unless there is one by then. The result is reported to {@code GossipCore.linkUp}
@@ -76,36 +23,16 @@ public sealed interface Effect {
      *
      * @param address the address that the member has advertised; empty if it is not known
      */
-    record Connect(NodeId peer, String address) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.connect(this);
-        }
-    }
+    record Connect(NodeId peer, String address) implements Effect {}
 
     /** Opens a connection that replaces a silent one. A failure is not reported, since the old one may still work. */
-    record Renew(NodeId peer, String address) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.renew(this);
-        }
-    }
+    record Renew(NodeId peer, String address) implements Effect {}
 
     /** Closes a connection after its messages have been written. The core has removed it already. */
-    record Disconnect(NodeId peer) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.disconnect(this);
-        }
-    }
+    record Disconnect(NodeId peer) implements Effect {}
 
     /** Sends a message that gets no answer. The next one follows after {@code GossipCore.ready}. */
-    record Send(NodeId peer, Message.Notice message) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.send(this);
-        }
-    }
+    record Send(NodeId peer, Message.Notice message) implements Effect {}
 
     /**
      * Starts an exchange. Its answer is passed to {@code GossipCore.receive}; a failure or timeout is reported to
@@ -113,39 +40,19 @@ public sealed interface Effect {
      *
      * @param timeoutMillis how long to wait for the answer
      */
-    record Ask(NodeId peer, Message.Exchange message, long timeoutMillis) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.ask(this);
-        }
-    }
+    record Ask(NodeId peer, Message.Exchange message, long timeoutMillis) implements Effect {}
 
     /**
      * Requests a stream, and passes its pieces to {@code GossipCore.receive} in order, as long as {@code
      * GossipCore.wants} is true. A failure or timeout is reported to {@code GossipCore.streamBroken}.
      */
-    record Stream(NodeId peer, Message.Request message) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.stream(this);
-        }
-    }
+    record Stream(NodeId peer, Message.Request message) implements Effect {}
 
     /** Calls {@code GossipCore.fired} after a delay. A timer that fires once too often does no harm. */
-    record Arm(Timer timer, long delayMillis) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.arm(this);
-        }
-    }
+    record Arm(Timer timer, long delayMillis) implements Effect {}
 
     /** Notifies subscribers that keys of a topic have changed. The replica contains the changes already. */
-    record Changed(String topic, List<Update> updates) implements Effect {
-        @Override
-        public void on(Handler handler) {
-            handler.changed(this);
-        }
-    }
+    record Changed(String topic, List<Update> updates) implements Effect {}
 
     /**
      * The state of a member has changed.
@@ -153,12 +60,7 @@ public sealed interface Effect {
      * @param now the new state
      * @param before the previous state; null if the member was not known
      */
-    record MemberChanged(MemberState now, @Nullable MemberState before) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.memberChanged(this);
-        }
-    }
+    record MemberChanged(MemberState now, @Nullable MemberState before) implements Report {}
 
     /**
      * The number of members that hold the same state of a watched topic has changed.
@@ -167,36 +69,16 @@ public sealed interface Effect {
      * @param holding the number of those that are known to have held exactly this node's current state
      * @param sinceMillis the time at which this node reached that state
      */
-    record Agreed(String topic, int members, int holding, long sinceMillis) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.agreed(this);
-        }
-    }
+    record Agreed(String topic, int members, int holding, long sinceMillis) implements Report {}
 
     /** A member that has failed or left long ago is not remembered any more. */
-    record Forgotten(NodeId member) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.forgotten(this);
-        }
-    }
+    record Forgotten(NodeId member) implements Report {}
 
     /** The mode of a topic has changed. */
-    record Switched(String topic, Mode mode) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.switched(this);
-        }
-    }
+    record Switched(String topic, Mode mode) implements Report {}
 
     /** The time for which this node collects its own writes to a topic before it pushes them has changed. */
-    record WindowChanged(String topic, long windowMillis) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.windowChanged(this);
-        }
-    }
+    record WindowChanged(String topic, long windowMillis) implements Report {}
 
     /**
      * The topology of a topic has no path from this node to some members, so they get its writes by exchanges only.
@@ -204,20 +86,10 @@ public sealed interface Effect {
      * @param members the number of such members; 0 when all are reached again
      * @param example the name of one of them; empty if there is none
      */
-    record Unreached(String topic, int members, String example) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.unreached(this);
-        }
-    }
+    record Unreached(String topic, int members, String example) implements Report {}
 
     /** This node has a zone, but the writes to a topic have not travelled by zone for a minute. */
-    record ZonesUnused(String topic, String reason) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.zonesUnused(this);
-        }
-    }
+    record ZonesUnused(String topic, String reason) implements Report {}
 
     /**
      * A call of {@code GossipCore.await} has an outcome, or is late.
@@ -233,18 +105,8 @@ public sealed interface Effect {
             Map<NodeId, Receipt> receipts,
             List<String> notes,
             List<String> lastCopies)
-            implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.progress(this);
-        }
-    }
+            implements Report {}
 
     /** This node has refused a message of a peer, or a part of it. The reason is a text for the log. */
-    record Refused(String reason) implements Report {
-        @Override
-        public void passTo(Listener listener) {
-            listener.refused(this);
-        }
-    }
+    record Refused(String reason) implements Report {}
 }

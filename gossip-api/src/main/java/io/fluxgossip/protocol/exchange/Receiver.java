@@ -11,7 +11,6 @@ import io.fluxgossip.protocol.message.Message;
 import io.fluxgossip.protocol.topic.OpenTopic;
 import io.fluxgossip.protocol.topic.Topics;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +54,17 @@ public final class Receiver {
         PeerLink link = links.up(peer);
         PeerSync sync = link == null ? null : PeerSync.of(link);
         membership.onMessageFrom(peer);
-        if (sync == null && !(message instanceof Message.Notice)) {
-            return;
+        List<DigestRequest> followUps = List.of();
+        switch (message) {
+            case Message.Notice notice -> onNotice(peer, sync, notice);
+            case Message.Answer answer
+            when sync != null -> {
+                receipts.onAnswerReceived(peer, sync.sentMillis(), sync.requests(), answer);
+                followUps = initiator.onAnswer(sync, answer);
+            }
+            case Message.Piece piece when sync != null -> onPiece(sync, piece);
+            case Message.Answer _, Message.Piece _ -> {}
         }
-        List<DigestRequest> followUps = message.read(new Dispatch(peer, sync));
         if (sync != null) {
             links.markUsed(sync.link());
             sync.link().onReceived(context.nowMillis());
@@ -66,124 +72,36 @@ public final class Receiver {
         }
     }
 
-    /** Each method returns the requests that follow from the message. Only answers have some. */
-    private final class Dispatch implements Message.Cases<List<DigestRequest>> {
-
-        private final NodeId peer;
-
-        /** Null if the connection has closed since the message arrived. */
-        private final @Nullable PeerSync sync;
-
-        Dispatch(NodeId peer, @Nullable PeerSync sync) {
-            this.peer = peer;
-            this.sync = sync;
-        }
-
-        private PeerSync requester() {
-            return Objects.requireNonNull(sync, "answers of a closed connection are dropped");
-        }
-
-        @Override
-        public List<DigestRequest> push(Message.Push push) {
-            pushes.onPush(peer, sync, push);
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> announce(Message.Announce announce) {
-            pushes.onAnnounce(peer, sync, announce);
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> prune(Message.Prune prune) {
-            pushes.onPrune(peer, sync, prune);
-            if (prune.closed()) {
-                receipts.onTopicClosedAt(peer, prune.topic());
+    /** The {@code sync} is null if the connection has closed since the notice arrived. */
+    private void onNotice(NodeId peer, @Nullable PeerSync sync, Message.Notice notice) {
+        switch (notice) {
+            case Message.Push push -> pushes.onPush(peer, sync, push);
+            case Message.Announce announce -> pushes.onAnnounce(peer, sync, announce);
+            case Message.Prune prune -> {
+                pushes.onPrune(peer, sync, prune);
+                if (prune.closed()) {
+                    receipts.onTopicClosedAt(peer, prune.topic());
+                }
             }
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> pingReq(Message.PingReq pingReq) {
-            membership.onPingReq(peer, pingReq.target());
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> indirectAck(Message.IndirectAck indirectAck) {
-            membership.onIndirectAck(peer, indirectAck.target());
-            if (sync != null && SignOfLife.is(indirectAck, peer)) {
-                sync.link().onSignOfLife(context.nowMillis());
+            case Message.PingReq request -> membership.onPingReq(peer, request.target());
+            case Message.IndirectAck ack -> {
+                membership.onIndirectAck(peer, ack.target());
+                if (sync != null && SignOfLife.is(ack, peer)) {
+                    sync.link().onSignOfLife(context.nowMillis());
+                }
             }
-            return List.of();
+            case Message.ReceiptRequest request -> receipts.receive(peer, request);
+            case Message.ReceiptAnswer answer -> receipts.receive(peer, answer);
         }
+    }
 
-        @Override
-        public List<DigestRequest> receiptRequest(Message.ReceiptRequest request) {
-            receipts.receive(peer, request);
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> receiptAnswer(Message.ReceiptAnswer answer) {
-            receipts.receive(peer, answer);
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> answer(Message.Answer answer) {
-            receipts.onAnswerReceived(
-                    peer, requester().sentMillis(), requester().requests(), answer);
-            return initiator.onAnswer(requester(), answer);
-        }
-
-        @Override
-        public List<DigestRequest> state(Message.State state) {
-            initiator.onState(requester(), state);
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> symbols(Message.Symbols symbols) {
-            OpenTopic topic = topics.findForPeer(peer, symbols.topic());
-            if (topic != null) {
-                initiator.onSymbols(requester(), topic, symbols);
-            }
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> stateSymbols(Message.StateSymbols symbols) {
-            OpenTopic topic = topics.findForPeer(peer, symbols.topic());
-            if (topic != null) {
-                repairs.onSymbols(requester(), topic, symbols);
-            }
-            return List.of();
-        }
-
-        @Override
-        public List<DigestRequest> exchange(Message.Exchange exchange) {
-            throw unexpectedRequest();
-        }
-
-        @Override
-        public List<DigestRequest> stateRequest(Message.StateRequest request) {
-            throw unexpectedRequest();
-        }
-
-        @Override
-        public List<DigestRequest> sketchRequest(Message.SketchRequest request) {
-            throw unexpectedRequest();
-        }
-
-        @Override
-        public List<DigestRequest> stateSketchRequest(Message.StateSketchRequest request) {
-            throw unexpectedRequest();
-        }
-
-        private IllegalArgumentException unexpectedRequest() {
-            return new IllegalArgumentException("a request is answered, not received");
+    private void onPiece(PeerSync sync, Message.Piece piece) {
+        OpenTopic topic = topics.findForPeer(sync.peer(), piece.topic());
+        switch (piece) {
+            case Message.State state -> initiator.onState(sync, topic, state);
+            case Message.Symbols symbols when topic != null -> initiator.onSymbols(sync, topic, symbols);
+            case Message.StateSymbols symbols when topic != null -> repairs.onSymbols(sync, topic, symbols);
+            case Message.Symbols _, Message.StateSymbols _ -> {}
         }
     }
 }

@@ -27,48 +27,12 @@ public sealed interface DigestRequest {
     /** Returns the name of the topic. */
     String topic();
 
-    /** Calls the method of {@code cases} for this kind of request, and returns its result. */
-    <R> R read(Cases<R> cases);
-
     /**
      * Whether this request describes everything that the requesting node holds of the topic. If the peer sends no
      * response to such a request, it holds the same.
      */
     default boolean isOfAll() {
         return this instanceof Compare || this instanceof Full || this instanceof Changed || this instanceof Filter;
-    }
-
-    /** A visitor with one method for each kind of request. */
-    interface Cases<R> {
-        /** Called for {@link Compare}. */
-        R compare(Compare compare);
-
-        /** Called for {@link Full}. */
-        R full(Full full);
-
-        /** Called for {@link Fragment}. */
-        R fragment(Fragment fragment);
-
-        /** Called for {@link Graft}. */
-        R graft(Graft graft);
-
-        /** Called for {@link Changed}. */
-        R changed(Changed changed);
-
-        /** Called for {@link Filter}. */
-        R filter(Filter filter);
-
-        /** Called for {@link Hashed}. */
-        R hashed(Hashed hashed);
-
-        /** Called for {@link Listing}. */
-        R listing(Listing listing);
-
-        /** Called for {@link Writes}. */
-        R writes(Writes writes);
-
-        /** Called for {@link Proof}. */
-        R proof(Proof proof);
     }
 
     /**
@@ -90,11 +54,6 @@ public sealed interface DigestRequest {
         public Compare(String topic, Fingerprint fingerprint) {
             this(topic, fingerprint, false, AgreementView.NONE);
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.compare(this);
-        }
     }
 
     /**
@@ -109,11 +68,6 @@ public sealed interface DigestRequest {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(digest, "digest");
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.full(this);
-        }
     }
 
     /** Sends the watermarks of some origins, and requests their later entries. Other origins are not compared. */
@@ -121,11 +75,6 @@ public sealed interface DigestRequest {
         public Fragment {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(digest, "digest");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.fragment(this);
         }
     }
 
@@ -137,11 +86,6 @@ public sealed interface DigestRequest {
         public Graft {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(digest, "digest");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.graft(this);
         }
     }
 
@@ -159,11 +103,6 @@ public sealed interface DigestRequest {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(changes, "changes");
             Objects.requireNonNull(now, "now");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.changed(this);
         }
     }
 
@@ -188,11 +127,6 @@ public sealed interface DigestRequest {
                 throw new IllegalArgumentException("hashes must be 1 to " + MAX_HASHES + ", was " + hashes);
             }
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.filter(this);
-        }
     }
 
     /**
@@ -209,11 +143,6 @@ public sealed interface DigestRequest {
             Objects.requireNonNull(key, "key");
             held = SketchKey.copyOfWatermarks(held);
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.hashed(this);
-        }
     }
 
     /**
@@ -224,11 +153,6 @@ public sealed interface DigestRequest {
         public Listing {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(key, "key");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.listing(this);
         }
     }
 
@@ -257,11 +181,6 @@ public sealed interface DigestRequest {
                 throw new IllegalArgumentException("at most " + MOST + " writes can be named, not " + count);
             }
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.writes(this);
-        }
     }
 
     /**
@@ -275,11 +194,6 @@ public sealed interface DigestRequest {
         public Proof {
             Objects.requireNonNull(topic, "topic");
             Objects.requireNonNull(ranges, "ranges");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.proof(this);
         }
     }
 }

@@ -23,43 +23,6 @@ final class ReportedMembers {
         this.events = events;
     }
 
-    private static final MemberEvent.Cases<String> KIND = new MemberEvent.Cases<>() {
-        @Override
-        public String joined(MemberEvent.Joined joined) {
-            return "joined";
-        }
-
-        @Override
-        public String updated(MemberEvent.Updated updated) {
-            return "updated";
-        }
-
-        @Override
-        public String failed(MemberEvent.Failed failed) {
-            return "failed";
-        }
-
-        @Override
-        public String left(MemberEvent.Left left) {
-            return "left";
-        }
-
-        @Override
-        public String suspected(MemberEvent.Suspected suspected) {
-            return "suspected";
-        }
-
-        @Override
-        public String recovered(MemberEvent.Recovered recovered) {
-            return "recovered";
-        }
-
-        @Override
-        public String restarted(MemberEvent.Restarted restarted) {
-            return "restarted";
-        }
-    };
-
     /** Prints member events from now on, until the node is closed. */
     void follow() {
         node.members().subscribe(this::onEvent, failure -> LOG.error("members are no longer reported", failure));
@@ -68,7 +31,19 @@ final class ReportedMembers {
     private void onEvent(MemberEvent event) {
         Member member = event.member();
         members.put(member.name(), member);
-        events.write(JsonLines.event("member").put("kind", event.read(KIND)).put("name", member.name()));
+        events.write(JsonLines.event("member").put("kind", kindOf(event)).put("name", member.name()));
+    }
+
+    private static String kindOf(MemberEvent event) {
+        return switch (event) {
+            case MemberEvent.Joined _ -> "joined";
+            case MemberEvent.Updated _ -> "updated";
+            case MemberEvent.Failed _ -> "failed";
+            case MemberEvent.Left _ -> "left";
+            case MemberEvent.Suspected _ -> "suspected";
+            case MemberEvent.Recovered _ -> "recovered";
+            case MemberEvent.Restarted _ -> "restarted";
+        };
     }
 
     /** Returns the last known state of each member, sorted by name. */

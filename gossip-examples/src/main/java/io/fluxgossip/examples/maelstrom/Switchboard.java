@@ -104,7 +104,7 @@ final class Switchboard implements Transport.Listener {
         return Mono.defer(() -> {
             MaelstromLink link = link(host.id() + "/" + lastDial.incrementAndGet(), to.host(), true);
             return link.ask(new Frame.Greeting(hello()))
-                    .map(answer -> answer.read(new HelloAnswer(hello())))
+                    .map(answer -> HelloAnswer.read(answer, hello()))
                     .<Transport.Connection>map(theirs -> link.established(theirs, host))
                     .doOnError(
                             ConnectionRefusedException.class,

@@ -76,68 +76,23 @@ final class DigestRequestFormat {
 
     static void write(DigestRequest request, FieldWriter out) {
         out.text(TOPIC, request.topic());
-        request.read(new FormWriter(out));
-    }
-
-    /** Writes the fields of whichever form a request has. */
-    private static final class FormWriter implements DigestRequest.Cases<FieldWriter> {
-
-        private final FieldWriter out;
-
-        FormWriter(FieldWriter out) {
-            this.out = out;
-        }
-
-        @Override
-        public FieldWriter compare(Compare compare) {
-            out.nested(COMPARE, compare.fingerprint(), FingerprintFormat::write);
-            return AgreementViewFormat.write(HOLDERS, compare.holders(), out).flag(OUTRIGHT, compare.outright());
-        }
-
-        @Override
-        public FieldWriter full(Full full) {
-            return out.nested(FULL, full.digest(), DigestFormat::write).fixed64(STATE, full.state());
-        }
-
-        @Override
-        public FieldWriter fragment(Fragment fragment) {
-            return out.nested(FRAGMENT, fragment.digest(), DigestFormat::write);
-        }
-
-        @Override
-        public FieldWriter graft(Graft graft) {
-            return out.nested(GRAFT, graft.digest(), DigestFormat::write);
-        }
-
-        @Override
-        public FieldWriter changed(Changed changed) {
-            return out.nested(CHANGED, changed, DigestRequestFormat::writeChanged);
-        }
-
-        @Override
-        public FieldWriter filter(Filter filter) {
-            return out.nested(FILTER, filter, DigestRequestFormat::writeFilter);
-        }
-
-        @Override
-        public FieldWriter hashed(Hashed hashed) {
-            return out.nested(HASHED, hashed, DigestRequestFormat::writeHashed);
-        }
-
-        @Override
-        public FieldWriter listing(DigestRequest.Listing listing) {
-            return out.nested(LISTING, listing, DigestRequestFormat::writeListing);
-        }
-
-        @Override
-        public FieldWriter writes(DigestRequest.Writes writes) {
-            return out.nested(WRITES, writes, DigestRequestFormat::writeWrites);
-        }
-
-        @Override
-        public FieldWriter proof(DigestRequest.Proof proof) {
-            return out.nested(FRAGMENT, Digest.EMPTY, DigestFormat::write)
-                    .nested(PROOF, proof, DigestRequestFormat::writeProof);
+        switch (request) {
+            case Compare compare -> {
+                out.nested(COMPARE, compare.fingerprint(), FingerprintFormat::write);
+                AgreementViewFormat.write(HOLDERS, compare.holders(), out).flag(OUTRIGHT, compare.outright());
+            }
+            case Full full ->
+                out.nested(FULL, full.digest(), DigestFormat::write).fixed64(STATE, full.state());
+            case Fragment fragment -> out.nested(FRAGMENT, fragment.digest(), DigestFormat::write);
+            case Graft graft -> out.nested(GRAFT, graft.digest(), DigestFormat::write);
+            case Changed changed -> out.nested(CHANGED, changed, DigestRequestFormat::writeChanged);
+            case Filter filter -> out.nested(FILTER, filter, DigestRequestFormat::writeFilter);
+            case Hashed hashed -> out.nested(HASHED, hashed, DigestRequestFormat::writeHashed);
+            case DigestRequest.Listing listing -> out.nested(LISTING, listing, DigestRequestFormat::writeListing);
+            case DigestRequest.Writes writes -> out.nested(WRITES, writes, DigestRequestFormat::writeWrites);
+            case DigestRequest.Proof proof ->
+                out.nested(FRAGMENT, Digest.EMPTY, DigestFormat::write)
+                        .nested(PROOF, proof, DigestRequestFormat::writeProof);
         }
     }
 

@@ -71,71 +71,35 @@ final class DigestResponseFormat {
 
     static void write(DigestResponse response, FieldWriter out) {
         out.text(TOPIC, response.topic());
-        response.read(new FormWriter(out));
+        switch (response) {
+            case Differs differs -> {
+                out.nested(DIFFERS, differs.digest(), DigestFormat::write);
+                appendState(differs.state(), differs.occupancy(), out);
+            }
+            case Diverged diverged -> {
+                out.nested(DIVERGED, diverged, (_, _) -> {});
+                appendState(diverged.state(), diverged.occupancy(), out);
+            }
+            case Sketched sketched -> {
+                out.nested(SKETCHED, sketched, SketchFormat::writeOffer);
+                appendState(sketched.state(), null, out);
+            }
+            case Listed listed -> {
+                out.nested(LISTED, listed, DigestResponseFormat::writeListed);
+                appendState(listed.state(), null, out);
+            }
+            case Equal equal -> out.nested(EQUAL, equal, DigestResponseFormat::writeEqual);
+            case Lacking lacking -> out.nested(LACKING, lacking, LackingFormat::write);
+            case Forgot forgot -> out.nested(FORGOT, forgot, (_, _) -> {});
+            case Found found -> out.nested(FOUND, found, DigestResponseFormat::writeFound);
+            case DigestResponse.Proof proof -> out.nested(PROOF, proof, DigestResponseFormat::writeProof);
+        }
     }
 
-    /** Writes the fields of whichever form a response has. */
-    private static final class FormWriter implements DigestResponse.Cases<FieldWriter> {
-
-        private final FieldWriter out;
-
-        FormWriter(FieldWriter out) {
-            this.out = out;
-        }
-
-        @Override
-        public FieldWriter differs(Differs differs) {
-            appendChecksum(differs.state(), out.nested(DIFFERS, differs.digest(), DigestFormat::write));
-            return append(differs.occupancy());
-        }
-
-        @Override
-        public FieldWriter diverged(Diverged diverged) {
-            appendChecksum(diverged.state(), out.nested(DIVERGED, diverged, (empty, fields) -> {}));
-            return append(diverged.occupancy());
-        }
-
-        private FieldWriter append(@Nullable Occupancy occupancy) {
-            return occupancy == null ? out : out.nested(OCCUPANCY, occupancy, DigestResponseFormat::writeOccupancy);
-        }
-
-        @Override
-        public FieldWriter equal(Equal equal) {
-            return out.nested(EQUAL, equal, DigestResponseFormat::writeEqual);
-        }
-
-        @Override
-        public FieldWriter lacking(Lacking lacking) {
-            return out.nested(LACKING, lacking, LackingFormat::write);
-        }
-
-        @Override
-        public FieldWriter forgot(Forgot forgot) {
-            return out.nested(FORGOT, forgot, (empty, fields) -> {});
-        }
-
-        @Override
-        public FieldWriter found(Found found) {
-            return out.nested(FOUND, found, DigestResponseFormat::writeFound);
-        }
-
-        @Override
-        public FieldWriter sketched(Sketched sketched) {
-            return appendChecksum(sketched.state(), out.nested(SKETCHED, sketched, SketchFormat::writeOffer));
-        }
-
-        @Override
-        public FieldWriter listed(Listed listed) {
-            return appendChecksum(listed.state(), out.nested(LISTED, listed, DigestResponseFormat::writeListed));
-        }
-
-        @Override
-        public FieldWriter proof(DigestResponse.Proof proof) {
-            return out.nested(PROOF, proof, DigestResponseFormat::writeProof);
-        }
-
-        private static FieldWriter appendChecksum(int state, FieldWriter afterForm) {
-            return afterForm.number(STATE_CHECKSUM, Integer.toUnsignedLong(state));
+    private static void appendState(int checksum, @Nullable Occupancy occupancy, FieldWriter out) {
+        out.number(STATE_CHECKSUM, Integer.toUnsignedLong(checksum));
+        if (occupancy != null) {
+            out.nested(OCCUPANCY, occupancy, DigestResponseFormat::writeOccupancy);
         }
     }
 

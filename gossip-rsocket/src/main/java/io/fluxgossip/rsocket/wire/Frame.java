@@ -20,35 +20,10 @@ import java.util.Objects;
  */
 public sealed interface Frame {
 
-    /** Calls the method of {@code cases} for this kind of frame, and returns its result. */
-    <R> R read(Cases<R> cases);
-
-    /** A visitor with one method for each kind of frame, so that a new kind does not compile until it is handled. */
-    interface Cases<R> {
-        R tell(Tell message);
-
-        R challenge(Challenge challenge);
-
-        R proof(Proof proof);
-
-        R greeting(Greeting greeting);
-
-        R welcome(Welcome welcome);
-
-        R refusal(Refusal refusal);
-
-        R unknown(Unknown unknown);
-    }
-
     /** A frame that carries a message from the protocol core of one node to that of another. */
     record Tell(Message message) implements Frame {
         public Tell {
             Objects.requireNonNull(message, "message");
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.tell(this);
         }
     }
 
@@ -66,11 +41,6 @@ public sealed interface Frame {
         public Challenge {
             requireHash("commitment", commitment);
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.challenge(this);
-        }
     }
 
     /**
@@ -81,11 +51,6 @@ public sealed interface Frame {
     record Proof(Bytes mac) implements Step {
         public Proof {
             requireHash("proof", mac);
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.proof(this);
         }
     }
 
@@ -115,11 +80,6 @@ public sealed interface Frame {
         public Greeting(Hello hello) {
             this(hello, Bytes.EMPTY);
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.greeting(this);
-        }
     }
 
     /**
@@ -136,11 +96,6 @@ public sealed interface Frame {
         /** Creates a welcome for a cluster without a key. */
         public Welcome(Hello hello) {
             this(hello, Bytes.EMPTY);
-        }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.welcome(this);
         }
     }
 
@@ -182,11 +137,6 @@ public sealed interface Frame {
                 reason = new String(bytes, 0, Utf8.truncatedLength(bytes, MAX_REASON_BYTES), StandardCharsets.UTF_8);
             }
         }
-
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.refusal(this);
-        }
     }
 
     /**
@@ -194,10 +144,5 @@ public sealed interface Frame {
      *
      * @param fieldNumber the field number of that kind in the envelope
      */
-    record Unknown(int fieldNumber) implements Frame {
-        @Override
-        public <R> R read(Cases<R> cases) {
-            return cases.unknown(this);
-        }
-    }
+    record Unknown(int fieldNumber) implements Frame {}
 }
