@@ -64,7 +64,7 @@ public interface JsonFormat<T> {
                 Stream.of(type.getDeclaredConstructors()).anyMatch(constructor -> constructor.getParameterCount() == 0);
         boolean hasOwnOrder = type.isRecord() || type.isAnnotationPresent(JsonPropertyOrder.class);
         return withParameters.size() == 1 && hasDefault && !hasOwnOrder
-                ? Optional.of(withParameters.get(0))
+                ? Optional.of(withParameters.getFirst())
                 : Optional.empty();
     }
 

@@ -208,7 +208,7 @@ final class UnknownProperties<T> {
     private static List<Object> inOrderOf(List<Object> known, List<Object> stored) {
         List<Leaves> wanted = known.stream().map(Leaves::of).toList();
         List<Leaves> offered = stored.stream().map(Leaves::of).toList();
-        List<String> common = wanted.get(0).byPath.keySet().stream()
+        List<String> common = wanted.getFirst().byPath.keySet().stream()
                 .filter(path -> Stream.concat(wanted.stream(), offered.stream())
                         .allMatch(leaves -> leaves.byPath.containsKey(path)))
                 .toList();

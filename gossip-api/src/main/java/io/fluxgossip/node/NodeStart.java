@@ -98,7 +98,7 @@ public final class NodeStart extends Operators.MonoSubscriber<GossipNode, Gossip
                         : LocalNode.start(settings, contents, transport))
                 // The failure may be that Reactor is too old, and lacks onErrorComplete.
                 .onErrorResume(failure ->
-                        contents.close().onErrorResume(ignored -> Mono.empty()).then(Mono.error(failure)));
+                        contents.close().onErrorResume(_ -> Mono.empty()).then(Mono.error(failure)));
     }
 
     private void emit(GossipNode node) {

@@ -91,9 +91,9 @@ public final class Notifications {
         return Terminal.converse(
                         lines,
                         all.connect(user).startWith("connected as " + user),
-                        words -> all.send(words.get(0), String.join(" ", words.subList(1, words.size())))
+                        words -> all.send(words.getFirst(), String.join(" ", words.subList(1, words.size())))
                                 .map(sent -> "sent")
-                                .defaultIfEmpty(words.get(0) + " is not connected"))
+                                .defaultIfEmpty(words.getFirst() + " is not connected"))
                 .takeUntilOther(all.keepIndex());
     }
 

@@ -56,8 +56,7 @@ final class RecordFormat {
     /** @throws MalformedFrameException if it was written by another version */
     static Storage.JournalRecord read(long generation, byte[] bytes, Origins origins) {
         ByteBuf frame = Unpooled.wrappedBuffer(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);
-        if (FrameReader.read(frame, origins) instanceof Frame.Tell wrapper
-                && wrapper.message() instanceof Message.State state) {
+        if (FrameReader.read(frame, origins) instanceof Frame.Tell(Message.State state)) {
             return new Storage.JournalRecord(generation, ByteBuffer.wrap(bytes).getLong(Integer.BYTES), state);
         }
         throw new IllegalStateException("a record has an unexpected type");

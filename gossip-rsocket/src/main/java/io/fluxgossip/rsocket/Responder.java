@@ -90,12 +90,11 @@ final class Responder implements RSocket {
      */
     private void deliverNotice(Frame frame, int bytes) {
         Transport.Inbound node = link.inbound();
-        if (frame instanceof Frame.Tell wrapper && wrapper.message() instanceof Message.Notice notice && node != null) {
-            node.receive(notice, link.backpressure().onPushQueued(bytes));
-        } else if (frame instanceof Frame.Refusal refusal && !link.isOutbound()) {
-            link.onRefusedByPeer(refusal.reason());
-        } else {
-            traffic.refused(describeUnexpected(frame));
+        switch (frame) {
+            case Frame.Tell(Message.Notice notice)
+            when node != null -> node.receive(notice, link.backpressure().onPushQueued(bytes));
+            case Frame.Refusal refusal when !link.isOutbound() -> link.onRefusedByPeer(refusal.reason());
+            default -> traffic.refused(describeUnexpected(frame));
         }
     }
 
@@ -113,9 +112,7 @@ final class Responder implements RSocket {
         if (frame instanceof Frame.Step step && node == null && !link.isOutbound()) {
             return link.answerHandshakeStep(step);
         }
-        if (frame instanceof Frame.Tell wrapper
-                && wrapper.message() instanceof Message.Exchange exchange
-                && node != null) {
+        if (frame instanceof Frame.Tell(Message.Exchange exchange) && node != null) {
             return link.tryAcquireRequest()
                     ? node.exchange(exchange).flatMap(this::respondWith).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit();
@@ -136,9 +133,7 @@ final class Responder implements RSocket {
     /** Streams the answer to a request. The node creates each piece only when the previous one has been sent. */
     private Flux<Payload> answerInPieces(Frame frame) {
         Transport.Inbound node = link.inbound();
-        if (frame instanceof Frame.Tell wrapper
-                && wrapper.message() instanceof Message.Request request
-                && node != null) {
+        if (frame instanceof Frame.Tell(Message.Request request) && node != null) {
             return link.tryAcquireRequest()
                     ? node.pieces(request).concatMap(this::respondWith, 0).onErrorResume(this::refuseAfterFailure)
                     : refuseOverRateLimit().flux();

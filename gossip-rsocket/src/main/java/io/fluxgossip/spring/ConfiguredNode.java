@@ -67,7 +67,7 @@ record ConfiguredNode(RSocketGossip node) {
     }
 
     private static Keyring keyring(List<String> keys) {
-        return Keyring.of(keys.get(0), keys.subList(1, keys.size()).toArray(String[]::new));
+        return Keyring.of(keys.getFirst(), keys.subList(1, keys.size()).toArray(String[]::new));
     }
 
     private ConfiguredNode limited(GossipProperties.Socket limits) {

@@ -137,8 +137,8 @@ final class Trial implements Observer {
             SimulatedNode one = live.get(index);
             if (one != source) {
                 simulation.fail(one.id().name());
-                live.set(index, live.get(live.size() - 1));
-                live.remove(live.size() - 1);
+                live.set(index, live.getLast());
+                live.removeLast();
             }
         }
     }

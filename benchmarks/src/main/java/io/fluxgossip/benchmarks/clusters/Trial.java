@@ -123,7 +123,7 @@ public final class Trial {
         Node node = library.starter().start(nodes.size(), port);
         nodes.add(node);
         replicas.add(node.state());
-        return replicas.get(replicas.size() - 1);
+        return replicas.getLast();
     }
 
     /** Replaces the cluster after a burst that has timed out, because its backlog would distort the next phase. */
@@ -255,7 +255,7 @@ public final class Trial {
                 "--peer=" + library,
                 "--port=" + port,
                 "--before=" + nodes.size(),
-                "--keys=" + replicas.get(0).size());
+                "--keys=" + replicas.getFirst().size());
         Duration timeout = course.timeout.multipliedBy(2);
         Watch watch = new Watch(timeout);
         double[] seconds = {Double.POSITIVE_INFINITY};
@@ -284,7 +284,7 @@ public final class Trial {
             while (batch.size() < LOAD_BATCH) {
                 batch.put(key(all.size() + batch.size()), nextValue(64));
             }
-            replicas.get(0).load(batch);
+            replicas.getFirst().load(batch);
             all.putAll(batch);
         }
         return all.size() >= keys && Double.isFinite(watch.untilHeld(replicas.subList(0, size), all)) ? all : null;

@@ -54,7 +54,7 @@ final class Watch {
     /** Waits until all replicas hold the same values for these keys, and keep them. */
     double untilConverged(List<State> replicas, Collection<String> keys) {
         do {
-            Reader reader = replicas.get(0).reader();
+            Reader reader = replicas.getFirst().reader();
             Map<String, String> values = new HashMap<>();
             keys.forEach(key -> values.computeIfAbsent(key, reader::get));
             boolean areEqual =

@@ -161,7 +161,7 @@ public final class Main {
                             section,
                             arguments,
                             ProcessTables.situations(
-                                    runs.measure(kinds, List.of(3)).get(0)));
+                                    runs.measure(kinds, List.of(3)).getFirst()));
                 }
                 case CRASH -> out.write(section, arguments, crash(quick, count, progress));
                 case CLUSTER16, CLUSTER64 -> {
@@ -243,7 +243,7 @@ public final class Main {
         String picture = "";
         Page page = out.page();
         if (page != null) {
-            Files.writeString(page.picture(), ProcessTables.picture(results.get(0)));
+            Files.writeString(page.picture(), ProcessTables.picture(results.getFirst()));
             picture = "![Median delay against offered load](" + page.picture().getFileName() + ")\n\n";
         }
         String arguments = "processes --turns " + turns

@@ -65,7 +65,7 @@ public record CrashTrial(int keys, Duration period, Consumer<String> progress) {
     }
 
     private static void killLast(List<Process> members) throws InterruptedException {
-        members.remove(members.size() - 1).destroyForcibly().waitFor();
+        members.removeLast().destroyForcibly().waitFor();
     }
 
     /** Waits, and returns the longest {@code put} of any member since the last call. */

@@ -75,7 +75,7 @@ public final class Endurance {
             List<Writer> writers = new ArrayList<>();
             topics.forEach(topic -> writers.add(new Writer("writer " + writers.size(), topic)));
             List<Part> parts = new ArrayList<>();
-            try (Latencies latencies = new Latencies(topics.get(0), topics.subList(1, NODES))) {
+            try (Latencies latencies = new Latencies(topics.getFirst(), topics.subList(1, NODES))) {
                 writers.forEach(Writer::start);
                 for (int part = 1; part <= PARTS; part++) {
                     parts.add(part(time.multipliedBy(part).dividedBy(PARTS), writers, latencies));

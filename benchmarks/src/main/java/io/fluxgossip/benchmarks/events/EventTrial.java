@@ -72,7 +72,7 @@ public final class EventTrial {
                 nodes.add(library.starter().start(number, port));
                 topics.add(nodes.get(number).events(trial.newSubscriber()));
             }
-            return trial.measure(topics.get(0));
+            return trial.measure(topics.getFirst());
         } finally {
             Node.closeAll(nodes);
         }

@@ -15,7 +15,7 @@ final class ByHand {
 
     static void write(Message.Push push, ByteBuffer out) {
         byte[] topic = push.topic().getBytes(StandardCharsets.US_ASCII);
-        Run run = push.delta().runs().get(0);
+        Run run = push.delta().runs().getFirst();
         byte[] name = run.origin().name().getBytes(StandardCharsets.US_ASCII);
         int runSize = runSize(run, name.length);
         int pushSize = 1 + sized(topic.length) + 1 + sized(runSize);

@@ -71,7 +71,7 @@ final class FeatureCluster implements AutoCloseable {
     /** Opens {@link #ORDERS} on all nodes, with this number of rows. */
     List<Topic<String, Order>> orders(int rows) {
         List<Topic<String, Order>> topics = cluster.topics(ORDERS);
-        run(topics.get(0).putAll(Flux.range(0, rows).map(row -> Map.entry(key(row), Order.of(row, 0)))));
+        run(topics.getFirst().putAll(Flux.range(0, rows).map(row -> Map.entry(key(row), Order.of(row, 0)))));
         settle();
         return topics;
     }

@@ -44,7 +44,7 @@ public final class ThinLine {
         cluster.settle(node -> node.topic(spec));
         this.cluster = cluster;
         this.bytesPerSecond = bytesPerSecond;
-        this.written = cluster.nodes().get(0).topic(spec);
+        this.written = cluster.nodes().getFirst().topic(spec);
         this.far = cluster.nodes().get(cluster.size() - 1);
         this.staleness = new Staleness(cluster::seconds);
         cluster.roundTrip(far, roundTripMillis);

@@ -106,7 +106,7 @@ final class UseScenario {
     private void recordHeap() {
         GossipNode fresh = cluster.addOne();
         cluster.run(10);
-        long bytes = RetainedHeap.bytesOf(cluster.nodes().get(0));
+        long bytes = RetainedHeap.bytesOf(cluster.nodes().getFirst());
         cluster.record("heap-relative-to-new-node", (double) bytes / RetainedHeap.bytesOf(fresh));
     }
 

@@ -135,7 +135,7 @@ final class ProcessTrial implements AutoCloseable {
             run(Step.burst(1));
             run(Step.burst(8));
         }
-        run(Step.load(LoadCurve.LOADS.get(0)));
+        run(Step.load(LoadCurve.LOADS.getFirst()));
         warmUpCompilerMillis = compilerMillis();
         return warmUpCompilerMillis - compilersBefore < RESTING_SHARE * (cpuMillis() - cpuBefore);
     }
@@ -165,7 +165,7 @@ final class ProcessTrial implements AutoCloseable {
             processes.add(jvm.startWith(options, arguments));
             joinNanos = answerOf(processes.get(number));
         }
-        servers = processes.get(0).children().toList();
+        servers = processes.getFirst().children().toList();
     }
 
     /** Writes a class archive in a cluster of its own, and returns the options that use it. */
@@ -255,7 +255,7 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     private Map<Figure, Double> measureCosts() {
-        Step step = Step.load(LoadCurve.LOADS.get(0));
+        Step step = Step.load(LoadCurve.LOADS.getFirst());
         Loopback before = Loopback.now();
         run(step);
         Loopback after = Loopback.now();
@@ -296,7 +296,7 @@ final class ProcessTrial implements AutoCloseable {
 
     private Map<Figure, Double> measureSpeed() {
         rest();
-        int lowest = LoadCurve.LOADS.get(0);
+        int lowest = LoadCurve.LOADS.getFirst();
         Deliveries light = run(kind == Kind.FIRST_UPDATES ? new Step(500, 100, 1) : Step.load(lowest));
         Spread millis = light.millis();
         Map<Figure, Double> figures = new LinkedHashMap<>();
@@ -316,8 +316,8 @@ final class ProcessTrial implements AutoCloseable {
     }
 
     private Map<Figure, Double> measureCurve(Deliveries ofLowestLoad) {
-        return LoadCurve.measure(
-                load -> (load == LoadCurve.LOADS.get(0) ? ofLowestLoad : run(Step.load(load))).offeredMedianMillis());
+        return LoadCurve.measure(load ->
+                (load == LoadCurve.LOADS.getFirst() ? ofLowestLoad : run(Step.load(load))).offeredMedianMillis());
     }
 
     /** The step spans several collections, which a percentile of one second could miss. */

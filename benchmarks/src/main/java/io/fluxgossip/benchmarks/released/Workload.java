@@ -126,7 +126,7 @@ public final class Workload {
         for (int update = 0; update < BURST; update++) {
             updates.add(Map.entry(key(), value()));
         }
-        topics.get(0).putAll(Flux.fromIterable(updates)).block(LIMIT);
+        topics.getFirst().putAll(Flux.fromIterable(updates)).block(LIMIT);
         Map.Entry<String, String> last = updates.get(BURST - 1);
         await(last.getKey(), last.getValue());
         return Meter.now().since(before);

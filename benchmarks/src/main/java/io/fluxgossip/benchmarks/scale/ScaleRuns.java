@@ -55,7 +55,7 @@ public final class ScaleRuns {
 
     private List<Integer> some(List<Integer> counts, String what) {
         List<Integer> some = quick ? counts.subList(0, counts.size() - 1) : counts;
-        progress.accept("scale: up to " + some.get(some.size() - 1) + " " + what);
+        progress.accept("scale: up to " + some.getLast() + " " + what);
         return some;
     }
 }

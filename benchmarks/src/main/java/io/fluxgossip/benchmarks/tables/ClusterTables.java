@@ -36,7 +36,7 @@ public final class ClusterTables {
             results.stream().filter(result -> result.nodes() == size).forEach(result -> updates.row(updates(result)));
             text.append("### " + size + " nodes\n\n" + updates + "\n");
         }
-        int smallest = all.get(0).nodes();
+        int smallest = all.getFirst().nodes();
         Table nodes = new Table(
                 "Library",
                 "Heap",

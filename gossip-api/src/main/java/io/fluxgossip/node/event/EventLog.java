@@ -296,7 +296,7 @@ public final class EventLog {
         WriteRefusedException refusal = written.refusal();
         if (refusal == null) {
             batch.unwritten = List.of();
-            Bytes lastKey = writes.get(writes.size() - 1).key();
+            Bytes lastKey = writes.getLast().key();
             batch.finish(Mono.just(Objects.requireNonNull(replica.get(lastKey), "it was written")
                     .version()));
         } else if (refusal.limit() != WriteRefusedException.Limit.MAX_BYTES || !refusal.isTransient()) {

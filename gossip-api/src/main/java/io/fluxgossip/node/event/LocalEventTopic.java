@@ -162,10 +162,10 @@ public final class LocalEventTopic<T> implements EventTopic<T>, TopicDelegate {
     @Override
     public Flux<T> payloads() {
         return events().handle((event, sink) -> {
-            if (event instanceof Event.Received<T> received) {
-                sink.next(received.payload());
-            } else if (event instanceof Event.Missed<T> missed) {
-                log.logLoss(missed);
+            switch (event) {
+                case Event.Received<T> received -> sink.next(received.payload());
+                case Event.Missed<T> missed -> log.logLoss(missed);
+                case Event.Unreadable<T> _ -> {}
             }
         });
     }

@@ -85,7 +85,7 @@ public final class LogBudget {
         while (usedBytes > REDUCED_BYTES && !logs.isEmpty()) {
             List<ChangeLog<?, ?>> costliestFirst = new ArrayList<>(logs);
             costliestFirst.sort(Comparator.comparingDouble(log -> -log.cost()));
-            double leastCost = costliestFirst.get(0).cost() / 2;
+            double leastCost = costliestFirst.getFirst().cost() / 2;
             for (ChangeLog<?, ?> log : costliestFirst) {
                 if (usedBytes > REDUCED_BYTES && log.cost() >= leastCost) {
                     log.shortenByAQuarter();

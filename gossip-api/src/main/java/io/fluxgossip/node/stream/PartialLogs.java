@@ -101,26 +101,24 @@ public final class PartialLogs {
     }
 
     private void addToIndex(Part part, SharedLog shared) {
-        if (part instanceof Part.Keys keySet) {
-            keySet.keys()
-                    .forEach(key -> logsByKey
-                            .computeIfAbsent(key, absent -> ConcurrentHashMap.newKeySet())
-                            .add(shared));
-        } else if (part instanceof Part.Prefix prefixPart) {
-            logCountByPrefixLength.merge(prefixPart.prefix().size(), 1, Integer::sum);
+        switch (part) {
+            case Part.Keys(Set<Bytes> keys) ->
+                keys.forEach(key -> logsByKey
+                        .computeIfAbsent(key, _ -> ConcurrentHashMap.newKeySet())
+                        .add(shared));
+            case Part.Prefix(Bytes prefix) -> logCountByPrefixLength.merge(prefix.size(), 1, Integer::sum);
         }
     }
 
     private void removeFromIndex(Part part, SharedLog shared) {
-        if (part instanceof Part.Keys keySet) {
-            keySet.keys()
-                    .forEach(key -> logsByKey.computeIfPresent(key, (_, logsOfKey) -> {
-                        logsOfKey.remove(shared);
-                        return logsOfKey.isEmpty() ? null : logsOfKey;
-                    }));
-        } else if (part instanceof Part.Prefix prefixPart) {
-            logCountByPrefixLength.computeIfPresent(
-                    prefixPart.prefix().size(), (length, count) -> count == 1 ? null : count - 1);
+        switch (part) {
+            case Part.Keys(Set<Bytes> keys) ->
+                keys.forEach(key -> logsByKey.computeIfPresent(key, (_, logsOfKey) -> {
+                    logsOfKey.remove(shared);
+                    return logsOfKey.isEmpty() ? null : logsOfKey;
+                }));
+            case Part.Prefix(Bytes prefix) ->
+                logCountByPrefixLength.computeIfPresent(prefix.size(), (_, count) -> count == 1 ? null : count - 1);
         }
     }
 

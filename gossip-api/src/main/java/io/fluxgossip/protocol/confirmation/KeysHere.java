@@ -78,7 +78,7 @@ final class KeysHere extends KeyProof {
     long choosePageEnd() {
         isLastPageSmall = isBacklogArriving.getAsBoolean();
         return isLastPageSmall
-                ? Math.min(KeyRanges.POSITIONS, Math.max(FIRST_PAGE_POSITIONS, PAGE_GROWTH * comparedUpTo))
+                ? Math.clamp(PAGE_GROWTH * comparedUpTo, FIRST_PAGE_POSITIONS, KeyRanges.POSITIONS)
                 : KeyRanges.POSITIONS;
     }
 

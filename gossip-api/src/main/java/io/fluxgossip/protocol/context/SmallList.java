@@ -12,7 +12,7 @@ public final class SmallList<T> {
     public void add(T one) {
         switch (all.size()) {
             case 0 -> all = List.of(one);
-            case 1 -> all = List.of(all.get(0), one);
+            case 1 -> all = List.of(all.getFirst(), one);
             case 2 -> {
                 all = new ArrayList<>(all);
                 all.add(one);

@@ -119,7 +119,7 @@ public final class ExchangeWriteTransfer implements WriteTransfer {
                 break;
             }
             outbox.send(peer, new Message.Push(topic.name(), entries.toldAt(context.leaseMillis())));
-            Run last = entries.runs().get(entries.runs().size() - 1);
+            Run last = entries.runs().getLast();
             unsent.headSet(new Version(last.upTo() + 1, last.origin())).clear();
         }
         return first.size();

@@ -90,12 +90,11 @@ final class IncomingStreams {
             return;
         }
         String topic = request.topic();
-        if (request instanceof Message.StateRequest) {
-            abortState(topic);
-        } else if (request instanceof Message.StateSketchRequest) {
-            sync.divergences().of(topic).endSketch();
-        } else {
-            endSketch(topic, List.of(Objects.requireNonNull(sketch(topic)).fallbackRequest()));
+        switch (request) {
+            case Message.StateRequest _ -> abortState(topic);
+            case Message.StateSketchRequest _ -> sync.divergences().of(topic).endSketch();
+            case Message.SketchRequest _ ->
+                endSketch(topic, List.of(Objects.requireNonNull(sketch(topic)).fallbackRequest()));
         }
     }
 

@@ -86,7 +86,7 @@ public final class RangeProofs {
             }
         }
         long firstWrite =
-                run.entries().isEmpty() ? run.upTo() : run.entries().get(0).timestamp();
+                run.entries().isEmpty() ? run.upTo() : run.entries().getFirst().timestamp();
         long intervalMillis = Math.max(MIN_INTERVAL_MILLIS, topic.mode().intervalMillis());
         return context.wallMillis() - (firstWrite >> Version.COUNTER_BITS) > SPREADING_INTERVALS * intervalMillis;
     }

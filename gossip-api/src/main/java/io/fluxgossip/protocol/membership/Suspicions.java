@@ -132,7 +132,7 @@ final class Suspicions {
 
     private long timeoutMillis(Row suspected) {
         long shortestMillis = detection.shortestSuspicionMillis(table.presentCount() + 1);
-        int neededConfirmations = Math.min(detection.confirmations(), Math.max(0, table.presentCount() - 1));
+        int neededConfirmations = Math.clamp(table.presentCount() - 1, 0, detection.confirmations());
         int confirmations = suspected.accusers().size() - 1;
         return Detection.suspicionMillis(
                 shortestMillis,

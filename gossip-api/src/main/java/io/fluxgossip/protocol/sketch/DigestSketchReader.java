@@ -54,9 +54,8 @@ public final class DigestSketchReader implements PieceReader {
     @Override
     public Message.Symbols next(long nowMillis) {
         int sent = sketch.symbolCount();
-        int pieceSize =
-                sent == 0 ? firstPieceSymbols : Math.min(MAX_PIECE_SYMBOLS, Math.max(MIN_PIECE_SYMBOLS, sent / 4));
-        int count = Math.max(0, Math.min(pieceSize, maxSymbols - sent));
+        int pieceSize = sent == 0 ? firstPieceSymbols : Math.clamp(sent / 4, MIN_PIECE_SYMBOLS, MAX_PIECE_SYMBOLS);
+        int count = Math.clamp(maxSymbols - sent, 0, pieceSize);
         List<CodedSymbol> symbols = sketch.next(count);
         return new Message.Symbols(topic, sent, symbols, sketch.symbolCount() >= maxSymbols);
     }

@@ -45,19 +45,19 @@ public final class DueEvents {
         size--;
         Range top = topRange();
         if (top == null) {
-            Entry event = Objects.requireNonNull(places.remove(places.size() - 1));
+            Entry event = Objects.requireNonNull(places.removeLast());
             return replica.holds(event) ? event : null;
         }
         if (top.first < top.last) {
             ranges.set(ranges.size() - 1, new Range(top.chunk, top.first, top.last - 1));
         } else {
-            ranges.remove(ranges.size() - 1);
-            places.remove(places.size() - 1);
+            ranges.removeLast();
+            places.removeLast();
         }
         return top.chunk.get(top.last);
     }
 
     private @Nullable Range topRange() {
-        return !ranges.isEmpty() && places.get(places.size() - 1) == null ? ranges.get(ranges.size() - 1) : null;
+        return !ranges.isEmpty() && places.getLast() == null ? ranges.getLast() : null;
     }
 }

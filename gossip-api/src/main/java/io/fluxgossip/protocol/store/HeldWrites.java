@@ -139,7 +139,7 @@ public final class HeldWrites {
         }
         return OptionalLong.of(history.dormantTombstones()
                 .between(timestamp - 1, timestamp)
-                .get(0)
+                .getFirst()
                 .keyHash());
     }
 

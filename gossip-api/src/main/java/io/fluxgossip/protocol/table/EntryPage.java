@@ -80,7 +80,7 @@ final class EntryPage implements PageDirectory.Page, EntryTree, Iterable<Entry> 
 
     /** Returns a number of slots of which {@code size} entries fill at most a third, up to {@link #MAX_SLOTS}. */
     private static int slotCountFor(int size) {
-        return Math.min(MAX_SLOTS, Math.max(MIN_SLOTS, Integer.highestOneBit(3 * size) * 2));
+        return Math.clamp(Integer.highestOneBit(3 * size) * 2L, MIN_SLOTS, MAX_SLOTS);
     }
 
     /** Returns a copy with the same entries in the same slots, for writing while a snapshot keeps this page. */

@@ -47,7 +47,7 @@ final class ConvergenceReport {
     }
 
     private static double end(List<Point> curve) {
-        return curve.get(curve.size() - 1).millis();
+        return curve.getLast().millis();
     }
 
     /** Returns the row of the last point at or before this time, without interpolation. */

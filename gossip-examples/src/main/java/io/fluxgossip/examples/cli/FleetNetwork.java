@@ -42,7 +42,7 @@ record FleetNetwork(Fleet fleet) implements ObservedNetwork {
             if (reached.isEmpty()) {
                 sides.add(new ArrayList<>(List.of(name)));
             } else {
-                List<String> joined = reached.get(0);
+                List<String> joined = reached.getFirst();
                 reached.stream().skip(1).forEach(joined::addAll);
                 joined.add(name);
                 sides.removeAll(reached.subList(1, reached.size()));
@@ -64,10 +64,10 @@ record FleetNetwork(Fleet fleet) implements ObservedNetwork {
         List<String> others = new ArrayList<>(fleet.namesUp());
         others.removeAll(own);
         for (String other : others) {
-            if (own.isEmpty() || network.isCut(own.get(0), other)) {
+            if (own.isEmpty() || network.isCut(own.getFirst(), other)) {
                 network.cut(name, other);
             }
-            if (own.isEmpty() || network.isCut(other, own.get(0))) {
+            if (own.isEmpty() || network.isCut(other, own.getFirst())) {
                 network.cut(other, name);
             }
         }

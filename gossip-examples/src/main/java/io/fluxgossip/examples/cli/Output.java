@@ -76,7 +76,7 @@ final class Output {
                 widths,
                 i -> Math.max(widths[i], Math.min(MAX_COLUMN_WIDTH, line.get(i).length()))));
         for (List<String> line : lines) {
-            StringBuilder text = new StringBuilder(line.get(0));
+            StringBuilder text = new StringBuilder(line.getFirst());
             for (int i = 1; i < columns.length; i++) {
                 text.append(" "
                                 .repeat(2

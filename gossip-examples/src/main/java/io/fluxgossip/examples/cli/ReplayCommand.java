@@ -35,7 +35,7 @@ final class ReplayCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Event> events = BadArgumentException.check(() -> read(file)).events();
-        double begun = events.get(0).at();
+        double begun = events.getFirst().at();
         PrintWriter out = spec.commandLine().getOut();
         for (Event event : events) {
             double seconds = (event.at() - begun) / MILLIS_PER_SECOND;

@@ -20,12 +20,12 @@ record Spread(List<Duration> delays) {
 
     /** The delay of the first node that saw the write. */
     Duration first() {
-        return delays.get(0);
+        return delays.getFirst();
     }
 
     /** The delay of the last node that saw the write. */
     Duration last() {
-        return delays.get(delays.size() - 1);
+        return delays.getLast();
     }
 
     /** Returns the median of the {@link #last()} delays; for an even count, the upper median. */

@@ -224,7 +224,7 @@ final class ThreeUses implements AutoCloseable {
 
     private GossipNode last() {
         List<GossipNode> up = fleet.requireUp();
-        return up.get(up.size() - 1);
+        return up.getLast();
     }
 
     /** Replaces the running step. A step also ends when one of its nodes is stopped. */

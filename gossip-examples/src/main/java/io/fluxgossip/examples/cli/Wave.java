@@ -45,7 +45,7 @@ final class Wave {
             cluster.latency(Duration.ofMillis(5), Duration.ofMillis(40));
             List<Topic<String, String>> topics = cluster.topics(spec);
             cluster.advance(WARM_UP);
-            topics.get(0).put("dark-mode", "on").block();
+            topics.getFirst().put("dark-mode", "on").block();
             double[] arrivals = new double[NODES];
             Arrays.fill(arrivals, Double.NaN);
             for (double seconds = 0;

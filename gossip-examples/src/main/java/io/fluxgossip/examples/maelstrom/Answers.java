@@ -27,12 +27,12 @@ final class Answers {
     }
 
     void answer(Letter question, Frame frame, Transport.Inbound node) {
-        if (frame instanceof Frame.Tell tell && tell.message() instanceof Message.Exchange exchange) {
+        if (frame instanceof Frame.Tell(Message.Exchange exchange)) {
             node.exchange(exchange)
                     .<Frame>map(Frame.Tell::new)
                     .onErrorResume(fault -> Mono.just(refusal(fault)))
                     .subscribe(answer -> outbox.answer(question, answer));
-        } else if (frame instanceof Frame.Tell tell && tell.message() instanceof Message.Request request) {
+        } else if (frame instanceof Frame.Tell(Message.Request request)) {
             inPieces(question, node.pieces(request));
         } else {
             refuse(question, "a " + frame.getClass().getSimpleName() + " is not expected there");

@@ -65,7 +65,7 @@ final class MaelstromLink implements Transport.Connection {
     private void onNotice(Letter letter) {
         Frame frame = switchboard.frames().read(letter);
         Transport.Inbound node = handshake.inbound();
-        if (node == null || !(frame instanceof Frame.Tell tell) || !(tell.message() instanceof Message.Notice notice)) {
+        if (node == null || !(frame instanceof Frame.Tell(Message.Notice notice))) {
             throw new UnansweredException("a " + frame.getClass().getSimpleName() + " is not expected on " + this);
         }
         node.receive(notice, () -> {});

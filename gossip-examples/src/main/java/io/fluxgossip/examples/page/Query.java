@@ -15,7 +15,7 @@ final class Query {
         Map<String, String> values = new LinkedHashMap<>();
         new QueryStringDecoder(uri)
                 .parameters()
-                .forEach((String name, List<String> all) -> values.put(name, all.get(all.size() - 1)));
+                .forEach((String name, List<String> all) -> values.put(name, all.getLast()));
         return values;
     }
 }

@@ -109,7 +109,7 @@ public final class MutualProof {
      * peer, and uses the same key.
      */
     public Frame.Proof proof() {
-        SecretKey used = dialled ? keyring.keys().get(0) : key;
+        SecretKey used = dialled ? keyring.keys().getFirst() : key;
         key = Objects.requireNonNull(used, "the side that dialled proves first");
         return new Frame.Proof(mac(used, dialled));
     }

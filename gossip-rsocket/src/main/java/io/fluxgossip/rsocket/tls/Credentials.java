@@ -29,9 +29,9 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         if (authorities.isEmpty()) {
             throw new IllegalArgumentException("there is no certificate authority to verify peers with");
         }
-        if (!keyMatches(key, chain.get(0))) {
+        if (!keyMatches(key, chain.getFirst())) {
             throw new IllegalArgumentException("the private key does not fit the certificate of "
-                    + chain.get(0).getSubjectX500Principal());
+                    + chain.getFirst().getSubjectX500Principal());
         }
     }
 
@@ -81,7 +81,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         if (keys.size() != 1) {
             throw new IllegalArgumentException("the key store must hold one private key, it holds " + keys);
         }
-        return keys.get(0);
+        return keys.getFirst();
     }
 
     private static List<X509Certificate> authorities(KeyStore store) throws GeneralSecurityException {
@@ -132,7 +132,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
 
     /** Returns the node's own certificate. */
     public X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     /**

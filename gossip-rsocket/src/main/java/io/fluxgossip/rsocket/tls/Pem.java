@@ -36,7 +36,7 @@ final class Pem {
     /** Reads the three files. Throws an {@link IllegalArgumentException} that names the file if one is unusable. */
     static Credentials credentials(Path certificate, Path key, Path authorities) {
         List<X509Certificate> chain = certificates(certificate);
-        return new Credentials(key(key, chain.get(0).getPublicKey()), chain, certificates(authorities));
+        return new Credentials(key(key, chain.getFirst().getPublicKey()), chain, certificates(authorities));
     }
 
     private static List<X509Certificate> certificates(Path file) {

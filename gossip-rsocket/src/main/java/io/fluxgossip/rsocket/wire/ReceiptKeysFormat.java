@@ -58,7 +58,7 @@ final class ReceiptKeysFormat {
         for (HashedWrite write : writes) {
             pairs.putWord(write.keyHash()).putWord(write.version().timestamp() | (write.ended() ? NO_VALUE_BIT : 0));
         }
-        out.nested(ORIGIN, writes.get(0).version().origin(), NodeIdFormat::write)
+        out.nested(ORIGIN, writes.getFirst().version().origin(), NodeIdFormat::write)
                 .bytes(PAIRS, pairs.bytes());
     }
 
