@@ -3,7 +3,6 @@ package io.fluxgossip.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.fixtures.Guide;
-import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,28 +20,18 @@ class GuideProgramsTest {
         return page.split("```" + language + "\n", -1)[1].split("```", -1)[0];
     }
 
-    /** A page may show a recipe before its program. */
-    private static String program(String page) {
-        return block("java", page.substring(page.lastIndexOf("```java", page.indexOf(" main("))));
-    }
-
-    /** Returns the pages of the release with a program that needs no framework and no input. */
-    static List<String> pages() {
-        return List.of(
-                "compose-streams",
-                "changes-and-events",
-                "switch-modes",
-                "converged-state",
-                "singleton",
-                "counters",
-                "stale-prices",
-                "regions",
-                "from-redis");
-    }
-
     static List<Named<String>> programs() throws IOException {
-        return Manual.programs().stream()
-                .map(text -> Named.of(text.split("public class ", -1)[1].split(" ", -1)[0], text))
+        return programsOf(Guide.CURRENT);
+    }
+
+    static List<Named<String>> programsOfRelease() throws IOException {
+        return programsOf(Guide.RELEASE);
+    }
+
+    /** Each is named by the command that runs it. */
+    private static List<Named<String>> programsOf(Guide guide) throws IOException {
+        return guide.programs().stream()
+                .map(text -> Named.of(block("console", text).lines().findFirst().orElseThrow(), text))
                 .toList();
     }
 
@@ -54,15 +43,15 @@ class GuideProgramsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("pages")
+    @MethodSource("programsOfRelease")
     @NeedsRelease
     @Tag("api-and-data")
-    void programOfReleasePrintsWhatItsPageShows(String name, @TempDir Path directory) throws IOException {
-        assertPrintsWhatPageShows(Guide.RELEASE.example(name), directory);
+    void programOfReleasePrintsWhatItsPageShows(String programAndOutput, @TempDir Path directory) throws IOException {
+        assertPrintsWhatPageShows(programAndOutput, directory);
     }
 
     private static void assertPrintsWhatPageShows(String page, Path directory) throws IOException {
-        Path program = Files.writeString(directory.resolve("Example.java"), program(page));
+        Path program = Files.writeString(directory.resolve("Example.java"), block("java", page));
 
         Program.Result result = Program.java("", "-cp", Build.COMMAND_LINE.toString(), program.toString());
 

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
-import io.fluxgossip.Health;
 import io.fluxgossip.Seeds;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.fixtures.Await;
 import io.fluxgossip.fixtures.FreePorts;
 import io.fluxgossip.rsocket.RSocketGossip;
 import io.fluxgossip.rsocket.secret.Keyring;
@@ -19,11 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A process of the release is replaced by a node that encrypts, without and with the steps of the changelog. */
+/** A process of the release with a cluster key is replaced by a node of this build. */
 class KeyUpgradeTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -53,38 +50,23 @@ class KeyUpgradeTest {
         return RSocketGossip.cluster("shop").secret(Keyring.of(KEY)).seeds(Seeds.fixed(seed));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    @Test
     @NeedsRelease
     @Tag("mixed")
-    void stepsKeepTheStateAndANodeWithoutThemNamesThem(boolean hadKey, @TempDir Path directory) throws IOException {
+    void nodeWithTheSameKeyTakesTheStateOver(@TempDir Path directory) throws IOException {
         String address = "127.0.0.1:" + FreePorts.next();
         Path key = Files.writeString(directory.resolve("key"), KEY);
-        Process old = startRelease(address, hadKey ? List.of("--secret-file", key.toString()) : List.of());
+        Process old = startRelease(address, List.of("--secret-file", key.toString()));
         try {
             old.getOutputStream().write("put flags search on\n".getBytes(UTF_8));
             old.getOutputStream().flush();
             assertThat(old.inputReader(UTF_8).lines().anyMatch(line -> line.contains("\"reply\"")))
                     .isTrue();
 
-            try (GossipNode hasty = keyed(address).startNow(LIMIT)) {
-                Await.until(
-                        "the step",
-                        () -> hasty.currentHealth().reasons().toString().contains("ssl.optional"));
-                assertThat(hasty.currentHealth().state()).isEqualTo(Health.State.JOINING);
-                assertThat(hasty.currentHealth().reasons().toString().contains("insecure"))
-                        .isNotEqualTo(hadKey);
-            }
+            try (GossipNode upgraded = keyed(address).startNow(LIMIT)) {
+                upgraded.topic(FLAGS).ready().block(LIMIT);
 
-            RSocketGossip step = keyed(address).optionalEncryption();
-            try (GossipNode between = (hadKey ? step : step.insecure()).startNow(LIMIT)) {
-                between.topic(FLAGS).ready().block(LIMIT);
-                old.destroy();
-                old.onExit().join();
-                try (GossipNode last = keyed(between.address().toString()).startNow(LIMIT)) {
-                    last.topic(FLAGS).ready().block(LIMIT);
-                    assertThat(last.topic(FLAGS).get("search")).isEqualTo("on");
-                }
+                assertThat(upgraded.topic(FLAGS).get("search")).isEqualTo("on");
             }
         } finally {
             old.destroyForcibly();

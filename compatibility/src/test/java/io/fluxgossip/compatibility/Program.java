@@ -35,7 +35,9 @@ final class Program {
     }
 
     static List<String> javaCommand(String... arguments) {
-        return Stream.concat(Stream.of(ChildJvm.JAVA.toString(), QUICK_COMPILER), Stream.of(arguments))
+        return Stream.concat(
+                        Stream.of(ChildJvm.JAVA.toString(), QUICK_COMPILER, "--enable-native-access=ALL-UNNAMED"),
+                        Stream.of(arguments))
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 
-/** Builds a jar from a few lines of source code, which may use gossip-api, as input for a check of jars. */
+/** Builds a jar from a few lines of source code, which may use the library. */
 record Sources(Path directory) {
 
     /** Compiles each text as a file of its own, named {@code Type.java} after the type that it declares. */
@@ -15,13 +15,7 @@ record Sources(Path directory) {
         Path sources = Files.createDirectories(directory.resolve(name + "/sources/sample"));
         Path classes = directory.resolve(name + "/classes");
         List<String> arguments = new ArrayList<>(List.of(
-                "-d",
-                classes.toString(),
-                "--release",
-                "25",
-                "-proc:none",
-                "-cp",
-                Build.jar("gossip-api").toString()));
+                "-d", classes.toString(), "--release", "25", "-proc:none", "-cp", Build.COMMAND_LINE.toString()));
         for (String text : texts) {
             String type = text.replaceAll("(?s).*?(?:class|interface|enum|record) (\\w+).*", "$1");
             Path file = Files.writeString(sources.resolve(type + ".java"), "package sample;\n" + text);

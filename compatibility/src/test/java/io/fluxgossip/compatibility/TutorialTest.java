@@ -69,13 +69,14 @@ class TutorialTest {
     @ParameterizedTest
     @EnumSource
     void eachStepPrintsWhatThePageShows(Guide guide) throws IOException, InterruptedException {
-        // The release printed a mode in another form; see CHANGELOG.md.
-        String page = guide.example("tutorial").replace("mode async(PT3S)", "mode async(3s)");
-        for (String program : found("```java\n(.*?)```", page)) {
-            Files.writeString(
-                    directory.resolve(found("public class (\\w+)", program).get(0) + ".java"), program);
+        String page = guide.example("tutorial");
+        List<String> programs = found("```java\n(.*?)```", page);
+        List<String> files = found("`(\\w+\\.java)`", page);
+        assertThat(files).hasSameSizeAs(programs);
+        for (int i = 0; i < files.size(); i++) {
+            Files.writeString(directory.resolve(files.get(i)), programs.get(i));
         }
-        List<String> commands = found("^(java -cp [^\n]*)$", page);
+        List<String> commands = found("^(java [^\n]*)$", page);
         List<String> steps = found("^(\\d[>:] [^\n]*)$", page);
         assertThat(steps).hasSizeGreaterThan(15);
         for (String step : steps) {

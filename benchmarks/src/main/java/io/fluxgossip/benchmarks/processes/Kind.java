@@ -27,7 +27,7 @@ public enum Kind {
     /** A new process that joins one with a full map. */
     JOIN("Join with 100,000 keys"),
     /** A {@link #JOIN} with the classes that a training run has archived. */
-    ARCHIVED_JOIN("Join with a class archive"),
+    CACHED_JOIN("Join with an AOT cache"),
     /** Reads of single keys from the local replica, or from the client-side cache of Redis. */
     READS("Read of one key"),
     /** Reads of texts that are kept decoded, which Flux Gossip does in a {@code LiveMap}. */
@@ -41,7 +41,7 @@ public enum Kind {
     /** A new process that joins one with an empty map. */
     START("Start"),
     /** A {@link #START} with the classes that a training run has archived. */
-    ARCHIVED_START("Start with a class archive"),
+    CACHED_START("Start with an AOT cache"),
     /** The writes of {@link #CONFIRMED}, at 20 a second. */
     RARELY_CONFIRMED("`heldBy` all, 20 writes/s"),
     /** Updates of a map at 20 a second. A delay ends when the writer receives a converged state with the update. */
@@ -65,7 +65,7 @@ public enum Kind {
     int nodes(int usual) {
         return switch (this) {
             case EIGHT_NODES -> 8;
-            case JOIN, ARCHIVED_JOIN, START, ARCHIVED_START -> 2;
+            case JOIN, CACHED_JOIN, START, CACHED_START -> 2;
             case READS, DECODED_READS, REMOTE_READS, JSON_READS, LIVE_MAP_READS -> 2;
             default -> usual;
         };
@@ -91,7 +91,7 @@ public enum Kind {
     }
 
     boolean usesArchive() {
-        return this == ARCHIVED_START || this == ARCHIVED_JOIN;
+        return this == CACHED_START || this == CACHED_JOIN;
     }
 
     /** Returns whether the processes are warmed up until their JIT compilers rest. */
@@ -108,7 +108,7 @@ public enum Kind {
             case FIRST_UPDATES, STALL, EIGHT_NODES, JOIN -> !library.isRedis();
             case REMOTE_READS -> library.isRedis();
             case TLS -> library.starterWithTls().isPresent();
-            case CONFIRMED, RARELY_CONFIRMED, START, ARCHIVED_START, ARCHIVED_JOIN, DECODED_READS, SUSTAINED ->
+            case CONFIRMED, RARELY_CONFIRMED, START, CACHED_START, CACHED_JOIN, DECODED_READS, SUSTAINED ->
                 library.isFlux() || library.name().startsWith("jgroups");
             case COUNTERS, CONVERGED, JSON_READS, LIVE_MAP_READS -> library.isFlux();
         };

@@ -69,7 +69,7 @@ final class Member {
             }
         };
         writer = switch (kind) {
-            case STATE, FIRST_UPDATES, STALL, EIGHT_NODES, TLS, READS, START, ARCHIVED_START ->
+            case STATE, FIRST_UPDATES, STALL, EIGHT_NODES, TLS, READS, START, CACHED_START ->
                 watching(node.stateWithChanges(), onArrived);
             case JSON_READS, LIVE_MAP_READS -> watching(node.jsonState(kind == Kind.LIVE_MAP_READS), onArrived);
             case DECODED_READS -> {
@@ -83,7 +83,7 @@ final class Member {
                 reader = node.remoteReader();
                 yield ofState;
             }
-            case JOIN, ARCHIVED_JOIN -> filled(node.state(), number == 0);
+            case JOIN, CACHED_JOIN -> filled(node.state(), number == 0);
             case EVENTS, SUSTAINED -> {
                 Node.Events events = node.events(value -> onArrived.accept(numberOf(value)));
                 yield (key, value) -> events.publish(value);

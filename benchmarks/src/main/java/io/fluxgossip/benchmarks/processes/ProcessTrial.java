@@ -155,7 +155,7 @@ final class ProcessTrial implements AutoCloseable {
         }
         String port = String.valueOf(Ports.free());
         for (int number = 0; number < nodes; number++) {
-            if (kind == Kind.START || kind == Kind.ARCHIVED_START) {
+            if (kind == Kind.START || kind == Kind.CACHED_START) {
                 awaitIdle();
             }
             List<String> arguments =
@@ -168,21 +168,22 @@ final class ProcessTrial implements AutoCloseable {
         servers = processes.getFirst().children().toList();
     }
 
-    /** Writes a class archive in a cluster of its own, and returns the options that use it. */
+    /** Writes an AOT cache in a cluster of its own, and returns the options that use it. */
     private List<String> train(Library library) throws IOException {
         try (ProcessTrial training = new ProcessTrial(kind, nodes, shortening)) {
-            training.startProcesses(library, List.of("-XX:ArchiveClassesAtExit=" + archive()));
+            training.startProcesses(library, List.of("-XX:AOTCacheOutput=" + aotCache()));
             Process trained = training.processes.get(nodes - 1);
             trained.getOutputStream().close();
-            if (!Jvm.succeeds(trained, ANSWER_TIMEOUT, line -> {}) || !archive().exists()) {
-                throw new UncheckedIOException(new IOException("the training run has written no class archive"));
+            if (!Jvm.succeeds(trained, ANSWER_TIMEOUT, line -> {})
+                    || !aotCache().exists()) {
+                throw new UncheckedIOException(new IOException("the training run has written no AOT cache"));
             }
         }
-        return List.of("-Xshare:on", "-XX:SharedArchiveFile=" + archive());
+        return List.of("-XX:AOTMode=on", "-XX:AOTCache=" + aotCache());
     }
 
-    private File archive() {
-        return new File(System.getProperty("java.io.tmpdir"), file.getFileName() + ".jsa");
+    private File aotCache() {
+        return new File(System.getProperty("java.io.tmpdir"), file.getFileName() + ".aot");
     }
 
     /** Measures one turn. */
@@ -202,7 +203,7 @@ final class ProcessTrial implements AutoCloseable {
                                 run(Step.burst(8)).perSecond());
                     case JOIN ->
                         Map.of(Figure.JOIN_TIME, joinNanos / 1e9, Figure.HEAP, ask(nodes - 1, Member.HEAP) / 1e6);
-                    case START, ARCHIVED_START, ARCHIVED_JOIN -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
+                    case START, CACHED_START, CACHED_JOIN -> Map.of(Figure.JOIN_TIME, joinNanos / 1e9);
                     case READS, DECODED_READS, JSON_READS, LIVE_MAP_READS -> measureReads();
                     case REMOTE_READS -> measureRemoteReads();
                     case RARELY_CONFIRMED, CONVERGED -> {
@@ -472,7 +473,7 @@ final class ProcessTrial implements AutoCloseable {
     @Override
     public void close() {
         processes.stream().flatMap(Process::children).forEach(ProcessHandle::destroyForcibly);
-        boolean unusedArchive = archive().delete();
+        boolean unusedArchive = aotCache().delete();
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         // Windows cannot delete a mapped file.
         var _ = file.toFile().delete();

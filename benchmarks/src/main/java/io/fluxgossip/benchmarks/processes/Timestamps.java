@@ -47,7 +47,7 @@ final class Timestamps {
 
     /** Records a time, unless the update belongs to an earlier step. */
     void set(int row, int number, long nanos) {
-        int update = number - (int) memory.getFirst();
+        int update = number - (int) memory.get(0);
         if (update >= 0) {
             memory.put(index(row, update), nanos);
         }

@@ -156,7 +156,7 @@ class ProcessTrialTest {
         }
     }
 
-    /** The kinds with a class archive are left out, since the JVM archives only the classes of jars. */
+    /** The kinds with an AOT cache are left out, since the JVM caches only the classes of jars. */
     @ParameterizedTest
     @CsvSource({
         "flux, STALL",

@@ -24,7 +24,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 @Tag("mixed")
 class MixedCachesTest {
 
-    /** Loads the cache manager of the release, and the internal types that this build lacks, on top of its node. */
+    /** Loads the cache manager of the release on top of a node of this build. */
     private static final class CacheLoader extends URLClassLoader {
         CacheLoader() throws IOException {
             super(
@@ -51,9 +51,8 @@ class MixedCachesTest {
         return Objects.requireNonNull(((CacheManager) created).getCache("prices"));
     }
 
-    /** The versions do not evict for each other, so the upgrade ends with clearing the caches. */
     @Test
-    void clearingAfterTheLastOldInstanceHasLeftRemovesWhatItsEvictionsHaveMissed() throws Exception {
+    void versionsEvictForEachOther() throws Exception {
         try (SimulatedCluster cluster = SimulatedCluster.of(3, 1);
                 CacheLoader loader = new CacheLoader()) {
             Cache old = cacheOn(cluster.node("n1"), loader.loadClass(GossipCacheManager.class.getName()));
@@ -67,14 +66,8 @@ class MixedCachesTest {
             old.evict("tea");
             upgraded.get(0).evict("milk");
             cluster.advance(Duration.ofSeconds(15));
-            assertThat(old.get("milk")).isNotNull();
-            assertThat(upgraded).allMatch(cache -> cache.get("tea") != null && cache.get("milk") == null);
-
-            cluster.runUntil(cluster.node("n1").leave().toFuture()::isDone);
-            upgraded.get(0).clear();
-            cluster.advance(Duration.ofSeconds(1));
-
-            assertThat(upgraded).allMatch(cache -> cache.get("tea") == null);
+            assertThat(old.get("milk")).isNull();
+            assertThat(upgraded).allMatch(cache -> cache.get("tea") == null && cache.get("milk") == null);
         }
     }
 }

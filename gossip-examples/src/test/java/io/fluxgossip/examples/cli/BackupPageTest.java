@@ -10,7 +10,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.SiblingsTopic;
 import io.fluxgossip.TopicSpec;
-import io.fluxgossip.fixtures.Manual;
+import io.fluxgossip.fixtures.Guide;
 import io.fluxgossip.model.Address;
 import io.fluxgossip.mvstore.MvStorage;
 import io.fluxgossip.rsocket.RSocketGossip;
@@ -130,7 +130,7 @@ class BackupPageTest {
 
     private static List<MatchResult> stepsOfThePage() throws IOException {
         return Pattern.compile("```console\n\\$ (.*)\n([^`]*)```")
-                .matcher(Manual.section("durability", "Back up and restore"))
+                .matcher(Guide.CURRENT.section("durability", "Back up and restore"))
                 .results()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket.wire;
 
+import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.ConnectionRefusedException;
 import io.fluxgossip.protocol.message.Hello;
 

@@ -2,6 +2,7 @@ package io.fluxgossip.rsocket.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxgossip.fixtures.Guide;
 import io.fluxgossip.fixtures.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class AlertsTest {
     @Test
     void eachAlertHasAWaitingTimeASummaryASectionAndAnIncident() throws IOException {
         String troubleshooting = Manual.page("troubleshooting");
-        String guide = Manual.section("troubleshooting", "Alerts");
+        String guide = Guide.CURRENT.section("troubleshooting", "Alerts");
         String incidents = Files.readString(INCIDENTS);
 
         assertThat(Stream.of(Files.readString(RULES).split("- alert: ", -1)).skip(1))

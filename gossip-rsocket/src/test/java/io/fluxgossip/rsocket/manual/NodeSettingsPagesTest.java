@@ -272,23 +272,4 @@ class NodeSettingsPagesTest {
             proxy.disposeNow(LIMIT);
         }
     }
-
-    @Test
-    void trainingRunFormsAClusterOfItsOwn() {
-        TopicSpec<String, String> spec = TopicSpec.of("t", Codec.utf8(), Codec.utf8());
-        try (LogLines lines = LogLines.ofAllLevels()) {
-            RSocketGossip training = RSocketGossip.cluster("training"); // Loopback only, without seeds or a store.
-            try (GossipNode first = training.name("a").startNow(ofSeconds(10));
-                    GossipNode second = training.name("b")
-                            .seeds(Seeds.fixed(first.address()))
-                            .startNow(ofSeconds(10))) {
-                first.topic(spec)
-                        .put("key", "value")
-                        .flatMap(second.topic(spec)::await)
-                        .block(ofSeconds(10));
-            }
-            assertThat(lines.countAtAnyLevel("of cluster training is listening on 127.0.0.1:"))
-                    .isEqualTo(2);
-        }
-    }
 }

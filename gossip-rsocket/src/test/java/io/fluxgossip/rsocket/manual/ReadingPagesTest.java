@@ -64,9 +64,12 @@ class ReadingPagesTest extends PageExamples {
         flags.changes(Watch.prefix("eu/")).subscribe(change -> log.info("{}", change));
         // docs end
         // docs begin
-        sessions.changes(Watch.<String>all().updatesOnly()).subscribe(change -> {
-            if (change instanceof Change.Removed<String, String> removed) {
-                log.info("{} has ended: {}", removed.key(), removed.cause());
+        sessions.changes().subscribe(change -> {
+            switch (change) {
+                case Change.Put<String, String> put -> log.info("{} belongs to {}", put.key(), put.value());
+                case Change.Removed<String, String> gone -> log.info("{} has ended: {}", gone.key(), gone.cause());
+                case Change.Unreadable<String, String> value -> log.info("{} cannot be read", value.key());
+                case Change.CaughtUp<String, String> _ -> log.info("all current sessions are listed");
             }
         });
         // docs end

@@ -79,9 +79,8 @@ class ReadmeTest {
 
     private List<String> run() throws IOException {
         List<String> code = blocks("java");
-        Path source = Files.writeString(
-                folder.resolve("Example.java"),
-                code.get(1) + "class Example { public static void main(String[] args) {\n" + code.get(0) + "}}");
+        Path source =
+                Files.writeString(folder.resolve("Example.java"), code.get(1) + "void main() {\n" + code.get(0) + "}");
         Path output = folder.resolve("output.txt");
         Process process = ChildJvm.of(
                         System.getProperty("java.class.path"), source.toString(), List.of("-XX:TieredStopAtLevel=1"))

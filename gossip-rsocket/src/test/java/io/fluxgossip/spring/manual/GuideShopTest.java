@@ -91,26 +91,17 @@ class GuideShopTest {
         }
     }
 
-    /** Other tests run the current version of these pages, with a proxy or in a Maven project of its own. */
+    /** Other tests run the current version of these recipes, with a proxy or in a Maven project of its own. */
     @Test
-    void remainingProgramsOfReleaseCompile() throws Exception {
-        for (String page : List.of("production", "outside-kubernetes", "rate-limit", "spring-mvc")) {
-            for (MatchResult block :
-                    BLOCK.matcher(Guide.RELEASE.example(page)).results().toList()) {
-                if (block.group(1).equals("java")) {
-                    save(block.group(2));
-                }
-            }
+    void remainingRecipesOfReleaseCompile() throws Exception {
+        List<String> names = List.of("ReadinessFilter", "SeedsFromFile", "RateLimitFilter", "NotesApplication");
+        for (String name : names) {
+            save(Guide.RELEASE.file("gossip-examples/recipes/" + name + ".java"));
         }
-        // The page on rate limits has the reader copy this class without its last two methods.
-        String example = Guide.RELEASE.file("gossip-examples/src/main/java/io/fluxgossip/examples/RateLimit.java");
-        save("// src/main/java/shop/RateLimit.java\npackage shop;"
-                + example.substring(example.indexOf('\n'), example.indexOf("private static Flux<?> serve"))
-                + "}");
 
         Path classes = compile();
 
-        assertThat(List.of("ReadinessFilter", "SeedsFromFile", "RateLimitFilter", "NotesApplication"))
+        assertThat(names)
                 .allSatisfy(name ->
                         assertThat(classes.resolve("shop/" + name + ".class")).exists());
     }

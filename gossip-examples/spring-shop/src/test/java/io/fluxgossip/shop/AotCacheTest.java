@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes a class archive from the shop's jar in the steps of the buildpack, and runs two instances with it. */
-class ClassArchiveTest {
+/** Makes an AOT cache from the shop's jar in the steps of the buildpack, and runs two instances with it. */
+class AotCacheTest {
 
     private static final Duration LIMIT = RunningShop.LIMIT.multipliedBy(4);
 
     private final Path folder;
 
-    ClassArchiveTest(@TempDir Path folder) {
+    AotCacheTest(@TempDir Path folder) {
         this.folder = folder;
     }
 
     @Test
-    void imageOfTheShopHasAClassArchive() {
+    void imageOfTheShopHasAnAotCache() {
         assertThat(Path.of("pom.xml")).content().contains("<BP_JVM_AOTCACHE_ENABLED>true<");
     }
 
@@ -52,7 +52,7 @@ class ClassArchiveTest {
 
     @Test
     @Tag("long")
-    void trainingStaysOffTheNetworkAndTwoInstancesShareAFlagWithItsArchive() throws IOException {
+    void trainingStaysOffTheNetworkAndTwoInstancesShareAFlagWithItsCache() throws IOException {
         Files.writeString(
                 folder.resolve("production.yaml"),
                 Manual.blocks(Manual.page("production"), "yaml").get(0));
@@ -61,8 +61,8 @@ class ClassArchiveTest {
 
         train();
 
-        try (ShopProcess first = new ShopProcess(withArchive(), "first", folder, null);
-                ShopProcess second = new ShopProcess(withArchive(), "second", folder, first)) {
+        try (ShopProcess first = new ShopProcess(withCache(), "first", folder, null);
+                ShopProcess second = new ShopProcess(withCache(), "second", folder, first)) {
             Await.until("both are ready", LIMIT, () -> first.readiness() == 200 && second.readiness() == 200);
             assertThat(first.put("/flags/archived?everywhere", "true")).isTrue();
             assertThat(second.view()).contains("archived");
@@ -80,7 +80,7 @@ class ClassArchiveTest {
             int port = taken.socket().getLocalPort();
 
             succeed(java(
-                    "-XX:ArchiveClassesAtExit=shop.jsa",
+                    "-XX:AOTCacheOutput=shop.aot",
                     "-Dspring.context.exit=onRefresh",
                     "-jar",
                     "shop/shop.jar",
@@ -94,9 +94,9 @@ class ClassArchiveTest {
         }
     }
 
-    /** With {@code -Xshare:on}, the JVM fails if it cannot use the archive. */
-    private ProcessBuilder withArchive() throws IOException {
-        return java("-Xshare:on", "-XX:SharedArchiveFile=shop.jsa", "-Xlog:class+load", "-jar", "shop/shop.jar");
+    /** With {@code -XX:AOTMode=on}, the JVM fails if it cannot use the cache. */
+    private ProcessBuilder withCache() throws IOException {
+        return java("-XX:AOTMode=on", "-XX:AOTCache=shop.aot", "-Xlog:class+load", "-jar", "shop/shop.jar");
     }
 
     private ProcessBuilder java(String... arguments) throws IOException {

@@ -1,0 +1,21 @@
+// src/main/java/shop/Training.java
+package shop;
+
+import static java.time.Duration.ofSeconds;
+
+import io.fluxgossip.*;
+import io.fluxgossip.rsocket.*;
+import java.util.UUID;
+
+/** The training run for an AOT cache. Its cluster has no seeds outside this process, and no store. */
+public class Training {
+    static void main() {
+        RSocketGossip training = RSocketGossip.cluster("training").secret(Keyring.of(UUID.randomUUID().toString()));
+        var spec = TopicSpec.of("training", Codec.utf8(), Codec.json(Integer.class));
+        try (GossipNode first = training.name("a").startNow(ofSeconds(10));
+                GossipNode second = training.name("b").seeds(Seeds.fixed(first.address())).startNow(ofSeconds(10))) {
+            first.topic(spec).put("key", 1).flatMap(second.topic(spec)::await).block(ofSeconds(10));
+            first.topic(spec).remove("key").block(ofSeconds(10));
+        }
+    }
+}
