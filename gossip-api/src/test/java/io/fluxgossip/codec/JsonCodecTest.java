@@ -42,6 +42,7 @@ class JsonCodecTest {
     /** A value of an application. */
     record Flag(boolean on) {}
 
+    /** A value with the type that its codec is made for. */
     record Example<T>(Class<T> type, T value) {
         Bytes strict() {
             return Codec.strictJson(type).encode(value);

@@ -236,7 +236,7 @@ public final class SimulatedNode implements NodeView {
     }
 
     /** Closes a connection. The peer notices it after all messages in flight have arrived. */
-    private void disconnect(Effect.Disconnect disconnect) {
+    void disconnect(Effect.Disconnect disconnect) {
         Long connection = connections.remove(disconnect.peer());
         SimulatedNode peer = others.find(disconnect.peer());
         if (connection != null && peer != null) {

@@ -4,8 +4,8 @@ import io.fluxgossip.node.loop.Loop;
 import io.fluxgossip.protocol.GossipCore;
 
 /**
- * Dates the records of one topic in cluster time, and notices if that time later turns out to have been too early. After
- * a restart, such dates would shorten the lifetimes in the records.
+ * Dates the records of one topic in cluster time, and notices if that time later turns out to have been too early.
+ * After a restart, such dates would shorten the lifetimes in the records.
  */
 final class RecordDates {
 
