@@ -31,9 +31,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +53,6 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 import reactor.util.function.Tuple2;
-import reactor.util.function.Tuples;
 
 /** On a strict node that has never been ready, writes wait for the check of their topic. */
 class EarlyWritesTest {
@@ -113,7 +109,7 @@ class EarlyWritesTest {
         }
 
         @Test
-        void laterWriteOfTheThreadToACheckedTopicWaitsBehind() {
+        void writeToACheckedTopicDoesNotWaitForTheCheckOfAnother() {
             GossipNode node = cluster.add("new", NodeSpec::strict);
             Topic<String, String> checked = node.topic(OTHER);
             cluster.runUntil(checked.ready().toFuture()::isDone);
@@ -127,11 +123,10 @@ class EarlyWritesTest {
                     .toFuture();
 
             checked.put("trigger", "v").block(LIMIT);
-            assertThat(checked.keys()).containsOnly("trigger");
+            assertThat(unchecked.keys()).isEmpty();
+            assertThat(checked.keys()).containsOnly("trigger", "second");
             cluster.runUntil(versions::isDone);
-
-            assertThat(versions.join().getT1().millis())
-                    .isLessThanOrEqualTo(versions.join().getT2().millis());
+            assertThat(unchecked.get("first")).isEqualTo("v");
         }
 
         @Test
@@ -175,52 +170,21 @@ class EarlyWritesTest {
         }
 
         @Test
-        void writeInTheFunctionOfAnUpdateStaysAheadOfLaterWritesOfTheThread() {
-            GossipNode node = cluster.add("new", NodeSpec::strict);
-            Topic<String, String> checked = node.topic(OTHER);
-            cluster.runUntil(checked.ready().toFuture()::isDone);
-            Topic<String, String> unchecked = node.topic(TEXTS);
-            Mono<Version> update = checked.update("k", old -> {
-                unchecked.put("first", "v").subscribe();
-                return "v";
-            });
-            // Within the loop, a write does not advance the time.
-            CompletableFuture<?> done = checked.changes(Watch.keys("trigger").updatesOnly())
-                    .next()
-                    .flatMap(change -> Mono.zip(update, checked.put("second", "v")))
-                    .contextWrite(GossipNode.INLINE)
-                    .toFuture();
-
-            checked.put("trigger", "v").block(LIMIT);
-
-            assertThat(checked.keys()).doesNotContain("second");
-            cluster.runUntil(done::isDone);
-            assertThat(unchecked.get("first")).isEqualTo("v");
-            assertThat(checked.keys()).contains("k", "second");
-        }
-
-        @Test
-        void waitingWritesOfEveryKindAreAppliedBeforeTheirTopicIsReady() {
+        void waitingWritesAreAppliedBeforeTheirTopicIsReady() {
             cluster.latency(ofMillis(20));
             GossipNode node = cluster.add("new", NodeSpec::strict);
             Topic<String, String> checked = node.topic(OTHER);
             cluster.runUntil(checked.ready().toFuture()::isDone);
             Topic<String, String> texts = node.topic(TEXTS);
-            // No member holds this topic, so its check ends first.
-            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
-            CompletableFuture<@Nullable Tuple2<Integer, List<String>>> whenReady = Mono.zip(
-                            texts.ready().then(Mono.fromSupplier(texts::size)),
-                            siblings.ready().then(Mono.fromSupplier(() -> siblings.get("k"))))
-                    .toFuture();
+            CompletableFuture<@Nullable Integer> whenReady =
+                    texts.ready().then(Mono.fromSupplier(texts::size)).toFuture();
+
             // Within the loop, a write does not advance the time.
             checked.changes(Watch.keys("trigger").updatesOnly())
                     .contextWrite(GossipNode.INLINE)
                     .subscribe(change -> {
                         IntStream.range(0, 200)
                                 .forEach(i -> texts.put("put" + i, "v").subscribe());
-                        siblings.put("k", "a").subscribe();
-                        siblings.update("k", held -> held.get(0) + "b").subscribe();
-                        siblings.update("k", held -> held.get(0) + "c").subscribe();
                         texts.putAll(Flux.range(0, 1_000).map(i -> Map.entry("all" + i, "v")))
                                 .subscribe();
                     });
@@ -228,7 +192,7 @@ class EarlyWritesTest {
             checked.put("trigger", "v").block(LIMIT);
             cluster.runUntil(whenReady::isDone);
 
-            assertThat(whenReady).isCompletedWithValue(Tuples.of(1_230, List.of("abc")));
+            assertThat(whenReady).isCompletedWithValue(1_230);
         }
 
         @Test
@@ -544,49 +508,24 @@ class EarlyWritesTest {
             SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
             Mono<Version> own = siblings.put("log", "v")
                     .subscribeOn(isOnAnotherThread ? Schedulers.boundedElastic() : Schedulers.immediate());
-            siblings.put("k", "a").subscribe();
-            siblings.update("k", old -> {
-                        own.block(LIMIT);
-                        return old.get(0) + "b";
+            CompletableFuture<@Nullable Version> last = Mono.defer(() -> {
+                        siblings.put("k", "a").subscribe();
+                        siblings.update("k", old -> {
+                                    own.block(LIMIT);
+                                    return old.getFirst() + "b";
+                                })
+                                .subscribe();
+                        return siblings.update("k", old -> old.getFirst() + "c");
                     })
-                    .subscribe();
-            CompletableFuture<@Nullable Version> last =
-                    siblings.update("k", old -> old.get(0) + "c").toFuture();
-
-            time.advanceTimeBy(ofSeconds(isOnAnotherThread ? 11 : 10));
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .toFuture();
+            Await.until("the writes are applied", () -> {
+                time.advanceTimeBy(ofSeconds(1));
+                return last.isDone();
+            });
 
             assertThat(last).succeedsWithin(LIMIT);
             assertThat(siblings.get("k")).containsExactly("abc");
-        }
-
-        @Test
-        void slowUpdatesDelayOtherThreadsByASecondInTotal() throws InterruptedException {
-            SiblingsTopic<String, String> siblings = node.topic(SIBLINGS);
-            BlockingQueue<Sinks.Empty<Void>> running = new ArrayBlockingQueue<>(2);
-            for (String key : List.of("a", "b")) {
-                siblings.update(key, old -> {
-                            Sinks.Empty<Void> end = Sinks.empty();
-                            running.add(end);
-                            end.asMono().block(LIMIT);
-                            return "v";
-                        })
-                        .subscribe();
-            }
-            CompletableFuture<Version> other = new CompletableFuture<>();
-            assertThat(CompletableFuture.runAsync(
-                            () -> siblings.put("c", "v").subscribe(other::complete, other::completeExceptionally)))
-                    .succeedsWithin(LIMIT);
-            time.advanceTimeBy(ofSeconds(10));
-
-            Sinks.Empty<Void> first = Objects.requireNonNull(running.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
-            time.advanceTimeBy(ofMillis(600));
-            first.tryEmitEmpty().orThrow();
-            Sinks.Empty<Void> second = Objects.requireNonNull(running.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
-            assertThat(other).isNotDone();
-            time.advanceTimeBy(ofMillis(400));
-
-            assertThat(other).succeedsWithin(LIMIT.dividedBy(2));
-            second.tryEmitEmpty().orThrow();
         }
 
         @Test
@@ -628,7 +567,9 @@ class EarlyWritesTest {
         @Tag("slow")
         void closeDoesNotWaitForAnEndlessPutAllLongAfterTheCheck() {
             topic.putAll(Flux.just(Map.entry("k", "v")).repeat()).subscribe(null, closed -> {});
-            time.advanceTimeBy(ofSeconds(15));
+            time.advanceTimeBy(ofSeconds(10));
+            Await.until("the key is written", () -> topic.containsKey("k"));
+            time.advanceTimeBy(ofSeconds(5));
 
             closeWithTheOnlyCopy(node);
 

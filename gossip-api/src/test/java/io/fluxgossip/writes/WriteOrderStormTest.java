@@ -278,9 +278,10 @@ class WriteOrderStormTest {
             };
         }
 
+        /** An update that is repeated keeps its place only among the calls of its own thread. */
         private Mono<?> toSiblings(String key, String value) {
             SiblingsTopic<String, String> topic = node.topic(SIBLINGS);
-            return switch (random.nextInt(3)) {
+            return switch (random.nextInt(delay == Delay.PENDING_CHECK_AND_CHANGING_THREADS ? 2 : 3)) {
                 case 0 -> {
                     siblings.put(key, value);
                     yield topic.put(key, value);

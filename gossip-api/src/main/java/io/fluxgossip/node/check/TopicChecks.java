@@ -82,7 +82,7 @@ public final class TopicChecks {
         }
         unready.add(topic.name());
         return check.admission()
-                .then(topic.topicWriter().whenParkedCallsApplied())
+                .then(topic.topicWriter().whenWaitingCallsApplied())
                 .doOnSuccess(admitted -> onSettled(topic.name()));
     }
 

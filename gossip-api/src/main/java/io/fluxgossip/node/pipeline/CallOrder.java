@@ -51,7 +51,7 @@ final class CallOrder {
     private final Loop loop;
     private final Scheduler resultThreads;
 
-    // Both maps are empty unless the loop is busy or calls are parked.
+    // Both maps are empty unless the loop is busy or a gate is closed.
 
     /** The end of each update that has not been applied when its subscription returned. */
     private final Map<Subject, OneTimeSignal> queuedUpdates = new ConcurrentHashMap<>();
