@@ -105,19 +105,30 @@ public final class CheckedJson<T> {
 
     /** Encodes a value with the mapper that reads it. */
     public Bytes encodeValue(T value) {
-        return encode(isStrict ? format : format.withKotlinModule(), value);
+        return encode(valueFormat(), value);
     }
 
-    /** Adds to an updated value the properties of the stored one that this version of the application does not know. */
-    public Bytes keepUnknown(Bytes stored, Bytes updated) {
+    /** Returns whether a value that was decoded from these bytes has them again, so that they hold nothing else. */
+    public boolean isWrittenAs(T value, Bytes stored) {
+        return Bytes.wrap(valueFormat().write(value)).equals(stored);
+    }
+
+    /** Encodes an updated value with those properties of the stored ones that this version does not know. */
+    public Bytes keepUnknown(List<Bytes> stored, T updated) {
         return Bytes.wrap(UnknownProperties.keep(
-                isStrict ? format : format.withKotlinModule(), stored.toArray(), updated.toArray()));
+                valueFormat(), stored.stream().map(Bytes::toArray).toList(), updated));
     }
 
-    /** Returns whether a stored document has all values of another one; see {@link JsonTree#includes}. */
-    public boolean includes(Bytes stored, Bytes written) {
+    /** Returns whether an update that changes nothing would keep all values of a document, and add none. */
+    public boolean hasCurrentForm(Bytes stored) {
         JsonTree trees = format.trees();
-        return JsonTree.includes(trees.read(stored.toArray()), trees.read(written.toArray()));
+        Object before = trees.read(stored.toArray());
+        Object after = trees.read(keepUnknown(List.of(stored), decode(stored)).toArray());
+        return JsonTree.includes(before, after) && JsonTree.includes(after, before);
+    }
+
+    private JsonFormat<T> valueFormat() {
+        return isStrict ? format : format.withKotlinModule();
     }
 
     /** Returns whether an object has a set or map whose order may differ in an equal object, and so its bytes. */

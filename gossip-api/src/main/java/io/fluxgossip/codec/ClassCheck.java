@@ -84,8 +84,13 @@ final class ClassCheck {
             return CheckedJson.read(format, json);
         } catch (RuntimeException unreadable) {
             format.unreadableClassOf(unreadable).ifPresent(type -> {
+                // Only Jackson's message tells a key from a value.
+                String remedy = String.valueOf(unreadable.getMessage()).contains("Key deserializer")
+                        ? "It is the key of a map, which JSON writes as text. Use a String as key, or a list of records"
+                                + " instead of the map"
+                        : remedyFor(type);
                 throw new UnfitValueException(
-                        "Jackson cannot read a " + type.getName() + " back. " + remedyFor(type), unreadable);
+                        "Jackson cannot read a " + type.getName() + " back. " + remedy, unreadable);
             });
             return null;
         }

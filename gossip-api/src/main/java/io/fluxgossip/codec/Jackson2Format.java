@@ -1,8 +1,11 @@
 package io.fluxgossip.codec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -12,6 +15,7 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -26,16 +30,19 @@ import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -205,6 +212,29 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
         return write(mapper, object);
     }
 
+    @Override
+    public byte[] write(T object, BiConsumer<String, @Nullable Object> sources) {
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        try (JsonGenerator out = new JsonGeneratorDelegate(mapper.createGenerator(json), false) {
+            @Override
+            public void writeEndObject() throws IOException {
+                sources.accept(getOutputContext().getParent().pathAsPointer().toString(), currentValue());
+                super.writeEndObject();
+            }
+
+            @Override
+            public void writeEndArray() throws IOException {
+                sources.accept(getOutputContext().getParent().pathAsPointer().toString(), currentValue());
+                super.writeEndArray();
+            }
+        }) {
+            mapper.writerFor(rawType).writeValue(out, object);
+        } catch (IOException unwritable) {
+            throw new UncheckedIOException(unwritable.getMessage(), unwritable);
+        }
+        return json.toByteArray();
+    }
+
     private byte[] write(JsonMapper by, Object object) {
         try {
             return by.writerFor(rawType).writeValueAsBytes(object);
@@ -220,6 +250,29 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable.getMessage(), unreadable);
         }
+    }
+
+    @Override
+    public <P> JsonFormat<P> forPart(Class<P> part) {
+        return new Jackson2Format<>(mapper, reader, part);
+    }
+
+    @Override
+    public Map<String, String> namesOf(Class<?> bean) {
+        DeserializationConfig config = reader.getDeserializationConfig();
+        BeanDescription description = config.introspect(reader.constructType(bean));
+        Map<String, String> names = new HashMap<>();
+        for (BeanPropertyDefinition property : description.findProperties()) {
+            Optional.ofNullable(property.getPrimaryMember())
+                    .map(config.getAnnotationIntrospector()::findPropertyAliases)
+                    .orElse(List.of())
+                    .forEach(alias -> names.put(alias.getSimpleName(), property.getName()));
+            names.put(property.getName(), property.getName());
+        }
+        description.getIgnoredPropertyNames().forEach(name -> names.putIfAbsent(name, name));
+        Optional.ofNullable(config.getDefaultPropertyIgnorals(bean, description.getClassInfo()))
+                .ifPresent(ignored -> ignored.getIgnored().forEach(name -> names.putIfAbsent(name, name)));
+        return names;
     }
 
     @Override
@@ -255,6 +308,9 @@ record Jackson2Format<T>(JsonMapper mapper, JsonMapper reader, Class<T> rawType)
     public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
         if (failure.getCause() instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null) {
             return Optional.ofNullable(unknown.getBaseType()).map(JavaType::getRawClass);
+        }
+        if (failure.getCause() instanceof MismatchedInputException mismatch) {
+            return Optional.<Class<?>>ofNullable(mismatch.getTargetType()).filter(JsonFormat::lacksCreator);
         }
         return failure.getCause() instanceof InvalidDefinitionException invalid
                 ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)

@@ -1,25 +1,36 @@
 package io.fluxgossip.codec;
 
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.InvalidTypeIdException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -86,9 +97,19 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
         }
     }
 
+    /** Writes {@code en_US}, as stored keys have it. Jackson 3.3 would write {@code en-US}. */
+    private static final class LocaleKeys extends ValueSerializer<Locale> {
+
+        @Override
+        public void serialize(Locale key, JsonGenerator out, SerializationContext context) {
+            out.writeName(key.toString());
+        }
+    }
+
     private static JsonMapper.Builder builder(Class<?> type) {
         return JsonMapper.builder()
                 .annotationIntrospector(new Annotations())
+                .addModule(new SimpleModule().addKeySerializer(Locale.class, new LocaleKeys()))
                 .typeFactory(TypeFactory.createDefaultInstance().withClassLoader(JsonFormat.loaderFor(type)));
     }
 
@@ -119,8 +140,52 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
     }
 
     @Override
+    public byte[] write(T object, BiConsumer<String, @Nullable Object> sources) {
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        try (JsonGenerator out = new JsonGeneratorDelegate(mapper.createGenerator(json), false) {
+            @Override
+            public JsonGenerator writeEndObject() {
+                sources.accept(streamWriteContext().getParent().pathAsPointer().toString(), currentValue());
+                return super.writeEndObject();
+            }
+
+            @Override
+            public JsonGenerator writeEndArray() {
+                sources.accept(streamWriteContext().getParent().pathAsPointer().toString(), currentValue());
+                return super.writeEndArray();
+            }
+        }) {
+            mapper.writerFor(type).writeValue(out, object);
+        }
+        return json.toByteArray();
+    }
+
+    @Override
     public T read(byte[] json) {
         return reader.readValue(json, type);
+    }
+
+    @Override
+    public <P> JsonFormat<P> forPart(Class<P> part) {
+        return new Jackson3Format<>(mapper, reader, mapper.constructType(part));
+    }
+
+    @Override
+    public Map<String, String> namesOf(Class<?> bean) {
+        DeserializationConfig config = reader.deserializationConfig();
+        ClassIntrospector introspector = config.classIntrospectorInstance();
+        JavaType beanType = reader.constructType(bean);
+        AnnotatedClass annotated = introspector.introspectClassAnnotations(beanType);
+        BeanDescription description = introspector.introspectForDeserialization(beanType, annotated);
+        Map<String, String> names = new HashMap<>();
+        for (BeanPropertyDefinition property : description.findProperties()) {
+            property.findAliases().forEach(alias -> names.put(alias.getSimpleName(), property.getName()));
+            names.put(property.getName(), property.getName());
+        }
+        description.getIgnoredPropertyNames().forEach(name -> names.putIfAbsent(name, name));
+        Optional.ofNullable(config.getDefaultPropertyIgnorals(bean, annotated))
+                .ifPresent(ignored -> ignored.getIgnored().forEach(name -> names.putIfAbsent(name, name)));
+        return names;
     }
 
     @Override
@@ -177,6 +242,9 @@ public record Jackson3Format<T>(ObjectMapper mapper, ObjectMapper reader, JavaTy
     public Optional<Class<?>> unreadableClassOf(RuntimeException failure) {
         if (failure instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null) {
             return Optional.ofNullable(unknown.getBaseType()).map(JavaType::getRawClass);
+        }
+        if (failure instanceof MismatchedInputException mismatch) {
+            return Optional.<Class<?>>ofNullable(mismatch.getTargetType()).filter(JsonFormat::lacksCreator);
         }
         return failure instanceof InvalidDefinitionException invalid
                 ? Optional.ofNullable(invalid.getType()).map(JavaType::getRawClass)

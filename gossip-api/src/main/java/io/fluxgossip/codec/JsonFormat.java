@@ -3,8 +3,11 @@ package io.fluxgossip.codec;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.lang.reflect.Constructor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes and reads one type with one version of Jackson. */
 public interface JsonFormat<T> {
@@ -12,7 +15,19 @@ public interface JsonFormat<T> {
 
     byte[] write(T object);
 
+    /** Writes an object, and reports the JSON pointer and the source of each object and array in the document. */
+    byte[] write(T object, BiConsumer<String, @Nullable Object> sources);
+
     T read(byte[] json);
+
+    /** Returns the format of the same mappers for a class within the type. */
+    <P> JsonFormat<P> forPart(Class<P> type);
+
+    /**
+     * Returns each name that a class reads, writes or ignores by name, with the name of its property. These differ for
+     * an alias.
+     */
+    Map<String, String> namesOf(Class<?> type);
 
     /** Returns the format that writes with Kotlin's module as it reads with it; this one if there is no such module. */
     JsonFormat<T> withKotlinModule();
@@ -38,6 +53,11 @@ public interface JsonFormat<T> {
     /** Returns whether Jackson 3 writes other bytes for a key than this format does. */
     default boolean differsFromJackson3(Object key) {
         return false;
+    }
+
+    /** Returns whether Jackson expects other JSON for a class than it writes, as for one with a single field. */
+    static boolean lacksCreator(@Nullable Class<?> mismatched) {
+        return mismatched != null && !SameContent.isOfJdk(mismatched) && !mismatched.isRecord() && !mismatched.isEnum();
     }
 
     /** Creates the module for Kotlin of the Jackson in this package; empty if the application does not have it. */

@@ -5,10 +5,14 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -27,50 +31,71 @@ public record JsonTree(TokenStreamFactory syntax) {
 
     static final JsonTree JSON = new JsonTree(new JsonFactory());
 
-    private static final List<Object> DEFAULT_VALUES =
-            List.of(JsonToken.VALUE_NULL, false, BigInteger.ZERO, new BigDecimal("0.0"));
+    private static final List<Object> DEFAULT_VALUES = List.of(JsonToken.VALUE_NULL, false, BigInteger.ZERO, 0.0);
 
-    /** An object, with its properties in their order. */
-    record Properties(Map<String, Object> values) {}
+    /**
+     * An object, with its properties in their order.
+     *
+     * @param type the class that it was written from, or {@code Object} if that is not known; null for a map
+     * @param unknown further properties, which that class does not know
+     */
+    record Properties(@Nullable Class<?> type, Map<String, Object> values, Map<String, Object> unknown) {}
 
-    /** An array. */
-    record Elements(List<Object> values) {}
+    /** An array, and whether it was written from a set. */
+    record Elements(boolean isSet, List<Object> values) {}
 
     Object read(byte[] document) {
+        return read(document, _ -> null);
+    }
+
+    /** Returns the tree of an object, with the classes of its parts. */
+    <T> Object of(JsonFormat<T> format, T object) {
+        Map<String, @Nullable Object> sources = new HashMap<>();
+        byte[] document = format.write(object, sources::put);
+        return read(
+                document,
+                in -> sources.get(in.streamReadContext().pathAsPointer().toString()));
+    }
+
+    /** @param sourceOf returns what the object or array was written from that the parser has just left */
+    private Object read(byte[] document, Function<JsonParser, @Nullable Object> sourceOf) {
         try (JsonParser in = syntax.createParser(ObjectReadContext.empty(), document)) {
             in.nextToken();
-            return read(in);
+            return read(in, sourceOf);
         }
     }
 
-    private static Object read(JsonParser in) {
+    private static Object read(JsonParser in, Function<JsonParser, @Nullable Object> sourceOf) {
         return switch (in.currentToken()) {
-            case START_OBJECT -> readProperties(in);
-            case START_ARRAY -> readElements(in);
+            case START_OBJECT -> {
+                Map<String, Object> values = new LinkedHashMap<>();
+                for (String name = in.nextName(); name != null; name = in.nextName()) {
+                    in.nextToken();
+                    values.put(name, read(in, sourceOf));
+                }
+                Object source = Objects.requireNonNullElseGet(sourceOf.apply(in), Object::new);
+                yield new Properties(source instanceof Map ? null : source.getClass(), values, new LinkedHashMap<>());
+            }
+            case START_ARRAY -> {
+                List<Object> values = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    values.add(read(in, sourceOf));
+                }
+                yield new Elements(sourceOf.apply(in) instanceof Set, values);
+            }
             case VALUE_STRING -> in.getString();
             case VALUE_NUMBER_INT -> in.getBigIntegerValue();
-            case VALUE_NUMBER_FLOAT -> in.getNumberValueExact();
+            case VALUE_NUMBER_FLOAT -> readFraction(in);
             case VALUE_EMBEDDED_OBJECT -> Bytes.wrap(in.getBinaryValue());
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
             default -> JsonToken.VALUE_NULL;
         };
     }
 
-    private static Properties readProperties(JsonParser in) {
-        Map<String, Object> values = new LinkedHashMap<>();
-        for (String name = in.nextName(); name != null; name = in.nextName()) {
-            in.nextToken();
-            values.put(name, read(in));
-        }
-        return new Properties(values);
-    }
-
-    private static Elements readElements(JsonParser in) {
-        List<Object> values = new ArrayList<>();
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-            values.add(read(in));
-        }
-        return new Elements(values);
+    /** A {@code BigDecimal} has no -0.0, and would write the double 1.2345678E7 as an integer. */
+    private static Number readFraction(JsonParser in) {
+        Double rounded = Double.valueOf(in.getString());
+        return rounded.toString().equals(in.getString()) ? rounded : in.getNumberValueExact();
     }
 
     /**
@@ -104,6 +129,7 @@ public record JsonTree(TokenStreamFactory syntax) {
             case Properties object -> {
                 out.writeStartObject();
                 object.values.forEach((name, value) -> write(value, out.writeName(name)));
+                object.unknown.forEach((name, value) -> write(value, out.writeName(name)));
                 out.writeEndObject();
             }
             case Elements array -> {

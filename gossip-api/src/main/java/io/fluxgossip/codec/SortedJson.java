@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,6 +23,7 @@ import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.jdk.CollectionSerializer;
 import tools.jackson.databind.ser.jdk.MapSerializer;
 import tools.jackson.databind.ser.std.StdContainerSerializer;
 import tools.jackson.databind.type.CollectionType;
@@ -54,7 +56,7 @@ final class SortedJson extends ValueSerializerModifier {
             CollectionType type,
             BeanDescription.Supplier bean,
             ValueSerializer<?> serializer) {
-        return type.isTypeOrSubTypeOf(Set.class) ? new Elements(type.getContentType(), null) : serializer;
+        return type.isTypeOrSubTypeOf(Set.class) ? new Elements(type.getContentType(), null, null) : serializer;
     }
 
     @Override
@@ -79,8 +81,8 @@ final class SortedJson extends ValueSerializerModifier {
         /** Writes type names by an annotation of the property; null if it has none. */
         private final @Nullable TypeSerializer ofProperty;
 
-        Elements(JavaType declared, @Nullable TypeSerializer ofProperty) {
-            super(Set.class);
+        Elements(JavaType declared, @Nullable TypeSerializer ofProperty, @Nullable BeanProperty property) {
+            super(Set.class, property);
             this.declared = declared;
             this.ofProperty = ofProperty;
         }
@@ -95,11 +97,15 @@ final class SortedJson extends ValueSerializerModifier {
                     .thenComparing(element -> textOf(mapper.writerFor(declared), element))
                     .thenComparing(
                             element -> element == null ? "" : element.getClass().getName());
-            out.writeStartArray(elements);
-            for (Object element : elements.stream().sorted(order).toList()) {
-                write(element, names, out, context);
-            }
-            out.writeEndArray();
+            List<?> sorted = elements.stream().sorted(order).toList();
+            ((CollectionSerializer)
+                            new CollectionSerializer(declared, false, names, null).createContextual(context, _property))
+                    .serialize(sorted, out, context);
+        }
+
+        @Override
+        public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
+            return new Elements(declared, ofProperty, property);
         }
 
         /** Such sets are readable without type names, and stored keys have none. */
@@ -108,24 +114,6 @@ final class SortedJson extends ValueSerializerModifier {
             return info != null
                     && elements.stream()
                             .allMatch(element -> element == null || element.getClass() == info.defaultImpl());
-        }
-
-        private void write(
-                @Nullable Object element,
-                @Nullable TypeSerializer names,
-                JsonGenerator out,
-                SerializationContext context) {
-            if (element == null) {
-                out.writeNull();
-                return;
-            }
-            ValueSerializer<Object> serializer = context.findContentValueSerializer(
-                    context.constructSpecializedType(declared, element.getClass()), null);
-            if (names == null) {
-                serializer.serialize(element, out, context);
-            } else {
-                serializer.serializeWithType(element, out, context, names);
-            }
         }
 
         /** An empty set is always written, whatever {@code @JsonInclude} says: stored keys contain it. */
@@ -151,7 +139,7 @@ final class SortedJson extends ValueSerializerModifier {
 
         @Override
         protected StdContainerSerializer<?> _withValueTypeSerializer(TypeSerializer names) {
-            return new Elements(declared, names);
+            return new Elements(declared, names, _property);
         }
     }
 

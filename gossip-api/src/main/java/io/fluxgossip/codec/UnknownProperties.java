@@ -2,267 +2,294 @@ package io.fluxgossip.codec;
 
 import io.fluxgossip.codec.JsonTree.Elements;
 import io.fluxgossip.codec.JsonTree.Properties;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
 /**
  * Carries the properties of a stored value that this version of the application does not know over to the result of an
- * update. It compares three documents: the <i>stored</i> one, the <i>known</i> one, which this version writes after
- * reading the stored one, and the <i>updated</i> one.
+ * update, by the rule in docs/codecs.md. A <i>part</i> is an object of the application's classes within the value. The
+ * <i>known</i> tree is what this version writes after it has read the stored value.
  */
-final class UnknownProperties<T> {
+final class UnknownProperties {
 
-    private static final String ID = "id";
-    private static final Object NO_IDENTITY = Map.of();
-
-    private final JsonFormat<T> format;
+    private final JsonFormat<?> format;
     private final JsonTree trees;
-    private final List<Unknown> found = new ArrayList<>();
+    private final Map<Class<?>, Map<String, String>> namesByClass = new HashMap<>();
 
-    /** A property that belongs into an object of the updated document. */
-    private record Unknown(Properties owner, String name, Object value) {
+    /** The stored elements that this version has dropped, since it cannot tell them from another one. */
+    private final Set<Properties> dropped = Collections.newSetFromMap(new IdentityHashMap<>());
 
-        void add() {
-            owner.values().put(name, value);
-        }
+    /** The known parts that have no successor in their place. */
+    private final List<Properties> removed = new ArrayList<>();
 
-        void remove() {
-            owner.values().remove(name);
-        }
-    }
+    /** The updated parts that have no predecessor in their place. */
+    private final List<Properties> added = new ArrayList<>();
 
-    /** An element of an array in the stored document, and in the known one. */
-    private record Element(Object stored, Object known) {}
-
-    private UnknownProperties(JsonFormat<T> format) {
+    private UnknownProperties(JsonFormat<?> format) {
         this.format = format;
         this.trees = format.trees();
     }
 
-    /** Returns the updated document with the unknown properties of the stored one; the same array if there are none. */
-    static <T> byte[] keep(JsonFormat<T> format, byte[] stored, byte[] updated) {
-        byte[] known = format.write(CheckedJson.read(format, stored));
-        return Arrays.equals(stored, known) ? updated : new UnknownProperties<>(format).merge(stored, known, updated);
+    /**
+     * Writes an updated value with the unknown properties of the stored values that it replaces.
+     *
+     * @throws UnfitValueException if it is unclear what becomes of one of them
+     */
+    static <T> byte[] keep(JsonFormat<T> format, List<byte[]> stored, T value) {
+        JsonTree trees = format.trees();
+        Object updated = trees.of(format, value);
+        for (byte[] document : stored) {
+            Object known = trees.of(format, CheckedJson.read(format, document));
+            UnknownProperties properties = new UnknownProperties(format);
+            properties.attach(trees.read(document), known);
+            properties.carryOver(known, updated);
+        }
+        byte[] merged = trees.write(updated);
+        Object expected = contentOf(trees.of(format, CheckedJson.read(format, format.write(value))));
+        if (!contentOf(trees.of(format, CheckedJson.read(format, merged))).equals(expected)) {
+            // A deserializer of the application reads what its class does not declare, which would undo the update.
+            partsOf(updated).flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
+        }
+        return merged;
     }
 
-    private byte[] merge(byte[] stored, byte[] known, byte[] updated) {
-        Object result = trees.read(updated);
-        find(trees.read(stored), trees.read(known), result);
-        if (found.isEmpty()) {
-            return updated;
-        }
-        found.forEach(Unknown::add);
-        if (!isReadAlike(trees.write(result), updated)) {
-            // A property that is read and not written, such as an alias, would undo the update.
-            found.forEach(Unknown::remove);
-            for (Unknown property : found) {
-                property.add();
-                if (!isReadAlike(trees.write(result), updated)) {
-                    property.remove();
-                }
-            }
-        }
-        return trees.write(result);
-    }
-
-    private boolean isReadAlike(byte[] merged, byte[] updated) {
-        try {
-            T one = CheckedJson.read(format, merged);
-            T other = CheckedJson.read(format, updated);
-            return Arrays.equals(format.write(one), format.write(other)) || SameContent.isCopy(one, other);
-        } catch (RuntimeException unreadable) {
-            return false;
-        }
-    }
-
-    private void find(Object stored, Object known, Object updated) {
-        if (stored instanceof Properties before
-                && known instanceof Properties read
-                && updated instanceof Properties after) {
-            before.values().forEach((name, value) -> {
-                Object knownValue = read.values().get(name);
-                Object updatedValue = after.values().get(name);
-                if (knownValue == null && updatedValue == null) {
-                    found.add(new Unknown(after, name, value));
-                } else if (knownValue != null && updatedValue != null) {
-                    find(value, knownValue, updatedValue);
+    /** Gives each part of the known tree its unknown properties. */
+    private void attach(Object stored, @Nullable Object known) {
+        if (stored instanceof Properties all && known instanceof Properties read) {
+            all.values().forEach((name, value) -> {
+                String property = read.type() == null || read.values().containsKey(name)
+                        ? name
+                        : namesByClass
+                                .computeIfAbsent(read.type(), format::namesOf)
+                                .get(name);
+                if (property == null) {
+                    read.unknown().put(name, value);
+                } else {
+                    attach(value, read.values().get(property));
                 }
             });
-        } else if (stored instanceof Elements before
-                && known instanceof Elements read
-                && updated instanceof Elements after) {
-            findInElements(before.values(), read.values(), after.values());
+        } else if (stored instanceof Elements all && known instanceof Elements read) {
+            attachToElements(all.values(), read);
         }
-    }
-
-    /** Unchanged elements are found wherever they are. */
-    private void findInElements(List<Object> stored, List<Object> known, List<Object> updated) {
-        if (stored.size() != known.size()
-                || stored.equals(known)
-                || stored.stream().allMatch(UnknownProperties::isPlain)) {
-            return;
-        }
-        List<Object> originals = inOrderOf(known, stored);
-        Map<Object, Deque<Object>> unmatched = groupBy(updated, element -> element);
-        List<Element> changed = new ArrayList<>();
-        for (int index = 0; index < known.size(); index++) {
-            Element element = new Element(originals.get(index), known.get(index));
-            Deque<Object> equal = unmatched.get(element.known);
-            if (equal == null || equal.isEmpty()) {
-                changed.add(element);
-            } else {
-                find(element.stored, element.known, equal.remove());
-            }
-        }
-        findInChanged(
-                changed, unmatched.values().stream().flatMap(Deque::stream).toList());
     }
 
     /**
-     * An added element is an edit of a missing one if only these two have their {@link #identityOf identity}.
-     *
-     * @throws UnfitValueException if an element with unknown properties may have been either edited or replaced
+     * A set or a constructor may reorder elements, and drop those that are equal to this version. So each stored
+     * element is read by itself. Where that gives other parts, as for generic classes, only a list's order can be used.
      */
-    private void findInChanged(List<Element> missing, List<Object> added) {
-        Map<Object, Deque<Element>> missingByIdentity = groupBy(missing, element -> identityOf(element.known));
-        Map<Object, Deque<Object>> addedByIdentity = groupBy(added, UnknownProperties::identityOf);
-        List<Element> undecided = new ArrayList<>();
-        missingByIdentity.forEach((identity, elements) -> {
-            Deque<Object> edits = addedByIdentity.getOrDefault(identity, new ArrayDeque<>());
-            Element first = elements.element();
-            boolean isRemoved = edits.isEmpty() && hasId(first.known);
-            if (!identity.equals(NO_IDENTITY) && elements.size() == 1 && edits.size() == 1) {
-                find(first.stored, first.known, edits.element());
-                addedByIdentity.remove(identity);
-            } else if (!isRemoved) {
-                undecided.addAll(elements);
+    private void attachToElements(List<Object> stored, Elements known) {
+        List<Class<?>> classes =
+                partsOf(known).<Class<?>>map(Properties::type).distinct().toList();
+        Map<Object, List<Properties>> parts = groupBy(partsOf(known).toList(), UnknownProperties::contentOf);
+        Map<Object, List<Properties>> originals = new HashMap<>();
+        for (Object element : stored) {
+            classes.stream()
+                    .flatMap(type -> reread(element, format.forPart(type)))
+                    .filter(candidate -> parts.containsKey(contentOf(candidate)))
+                    .findFirst()
+                    .ifPresent(found -> {
+                        attach(element, found);
+                        originals
+                                .computeIfAbsent(contentOf(found), _ -> new ArrayList<>())
+                                .add((Properties) found);
+                    });
+        }
+        if (originals.size() == parts.size()) {
+            originals.forEach((content, all) -> {
+                List<Properties> read = Objects.requireNonNull(parts.get(content));
+                int count = Math.min(all.size(), read.size());
+                IntStream.range(0, count).forEach(index -> carry(all.get(index), read.get(index)));
+                known.values().addAll(all.subList(count, all.size()));
+                dropped.addAll(all.subList(count, all.size()));
+            });
+            return;
+        }
+        for (int index = 0; index < Math.min(stored.size(), known.values().size()); index++) {
+            attach(stored.get(index), known.values().get(index));
+        }
+        if (stored.size() != known.values().size() || (known.isSet() && stored.size() > 1)) {
+            partsOf(known).flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
+        }
+    }
+
+    private <P> Stream<Object> reread(Object element, JsonFormat<P> part) {
+        try {
+            return Stream.of(trees.of(part, part.read(trees.write(element))));
+        } catch (RuntimeException ofAnotherClass) {
+            return Stream.empty();
+        }
+    }
+
+    private void carryOver(Object known, Object updated) {
+        if (known instanceof Properties before
+                && updated instanceof Properties after
+                && Objects.equals(before.type(), after.type())) {
+            carry(before, after);
+        } else {
+            compare(known, updated);
+        }
+        // Parts may have moved to another field or collection.
+        List<Properties> gone = List.copyOf(removed);
+        List<Properties> others = List.copyOf(added);
+        removed.clear();
+        added.clear();
+        match(gone, others, null);
+        Set<Object> addedIds = added.stream()
+                .flatMap(UnknownProperties::withInnerParts)
+                .map(UnknownProperties::idOf)
+                .collect(Collectors.toSet());
+        removed.stream()
+                .flatMap(UnknownProperties::withInnerParts)
+                .filter(part -> hasId(part) ? addedIds.contains(idOf(part)) : !added.isEmpty())
+                .forEach(UnknownProperties::requireNoUnknown);
+    }
+
+    /** Copies the unknown properties of a part to its successor, and compares what they contain. */
+    private void carry(Properties known, Properties updated) {
+        updated.unknown().putAll(known.unknown());
+        updated.unknown().keySet().removeAll(updated.values().keySet());
+        updated.values().forEach((name, value) -> compare(known.values().get(name), value));
+        known.values().forEach((name, value) -> {
+            if (!updated.values().containsKey(name)) {
+                compare(value, null);
             }
         });
-        if (!addedByIdentity.isEmpty() && undecided.stream().anyMatch(this::hasUnknownProperties)) {
+    }
+
+    /** Compares what a property holds before and after the update. */
+    private void compare(@Nullable Object known, @Nullable Object updated) {
+        if (known instanceof Properties before
+                && updated instanceof Properties after
+                && (before.type() == null || identityOf(before).equals(identityOf(after)))
+                && unknownNamesOf(before).isEmpty()) {
+            carry(before, after);
+        } else {
+            List<Properties> parts = partsOf(updated).toList();
+            match(
+                    partsOf(known).toList(),
+                    parts,
+                    updated instanceof Elements array && array.values().equals(parts) ? array : null);
+        }
+    }
+
+    /**
+     * Finds the successors of parts: first the unchanged ones, and then those with the same class and {@code id}.
+     *
+     * @param array consists of the updated parts, if one does. It gets back what was dropped beside an unchanged part
+     */
+    private void match(List<Properties> known, List<Properties> updated, @Nullable Elements array) {
+        Map<Object, List<Properties>> updatedByContent = groupBy(updated, UnknownProperties::contentOf);
+        List<Properties> changed = new ArrayList<>();
+        groupBy(known, UnknownProperties::contentOf).forEach((content, equal) -> {
+            List<Properties> successors = updatedByContent.getOrDefault(content, new ArrayList<>());
+            int kept = Math.min(equal.size(), successors.size());
+            for (int index = 0; index < kept; index++) {
+                carry(equal.get(index), successors.get(index));
+            }
+            successors.subList(0, kept).clear();
+            List<Properties> surplus = equal.subList(kept, equal.size());
+            if (kept > 0 && array != null && dropped.containsAll(surplus)) {
+                array.values().addAll(surplus);
+                return;
+            }
+            if (kept > 0 && !surplus.isEmpty() && !equal.stream().allMatch(equal.getFirst()::equals)) {
+                // Nothing tells which of the equal parts are left.
+                equal.stream().flatMap(UnknownProperties::withInnerParts).forEach(UnknownProperties::requireNoUnknown);
+            }
+            changed.addAll(surplus);
+        });
+        Map<Object, List<Properties>> others = groupBy(
+                updatedByContent.values().stream().flatMap(List::stream).toList(), UnknownProperties::identityOf);
+        groupBy(changed, UnknownProperties::identityOf).forEach((identity, parts) -> {
+            List<Properties> successors = others.getOrDefault(identity, List.of());
+            if (hasId(parts.getFirst()) && parts.size() == 1 && successors.size() == 1) {
+                carry(parts.getFirst(), successors.removeFirst());
+            } else {
+                removed.addAll(parts);
+            }
+        });
+        others.values().forEach(added::addAll);
+    }
+
+    private static void requireNoUnknown(Properties part) {
+        List<String> names = unknownNamesOf(part);
+        if (!names.isEmpty()) {
             throw new UnfitValueException(
-                    "an element of a list or set has properties that this version does not know, and it is unclear"
-                            + " whether the update edits or replaces that element. To replace it, remove it in one"
-                            + " update and add the new one in another. To edit it, use a version that knows the"
-                            + " properties, or put, which drops them",
+                    "the update changes or replaces a "
+                            + Objects.requireNonNull(part.type()).getName()
+                            + " that has the property '" + names.getFirst() + "', which this version does not know."
+                            + " Give that class a unique 'id'. If the field is gone for good, annotate the class with"
+                            + " @JsonIgnoreProperties(\"" + names.getFirst() + "\")",
                     null);
         }
     }
 
-    /** A property that is null restricts nothing, so it does not count. */
-    private boolean hasUnknownProperties(Element element) {
-        UnknownProperties<T> within = new UnknownProperties<>(format);
-        within.find(element.stored, element.known, element.known);
-        return within.found.stream().anyMatch(property -> property.value != JsonToken.VALUE_NULL);
-    }
-
-    /**
-     * Returns what an edit leaves unchanged: the property {@code id}, or else all but the numbers and flags of an
-     * object that has a text. A number counts as a text if its name ends with "id", in any case.
-     */
-    private static Object identityOf(Object element) {
-        if (!(element instanceof Properties object)) {
-            return NO_IDENTITY;
-        }
-        if (hasId(object)) {
-            return Map.of(ID, Objects.requireNonNull(object.values().get(ID)));
-        }
-        Map<String, Object> identity = new HashMap<>(object.values());
-        identity.replaceAll((name, value) -> isQuantity(name, value) ? JsonToken.VALUE_NULL : value);
-        boolean isNamed =
-                identity.values().stream().anyMatch(value -> value instanceof String || value instanceof Number);
-        return isNamed ? identity : NO_IDENTITY;
-    }
-
-    private static boolean hasId(Object element) {
-        return element instanceof Properties object
-                && object.values().getOrDefault(ID, JsonToken.VALUE_NULL) != JsonToken.VALUE_NULL;
-    }
-
-    private static boolean isQuantity(String name, Object value) {
-        return value instanceof Boolean
-                || (value instanceof Number && !name.toLowerCase(Locale.ROOT).endsWith(ID));
-    }
-
-    private static <E> Map<Object, Deque<E>> groupBy(List<E> elements, Function<E, Object> key) {
-        return elements.stream()
-                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toCollection(ArrayDeque::new)));
-    }
-
-    /**
-     * Returns the stored elements in the order of the known ones, which differs if they were read into a set. Only
-     * elements that are equal in the leaves that all of them have are compared further.
-     */
-    private static List<Object> inOrderOf(List<Object> known, List<Object> stored) {
-        List<Leaves> wanted = known.stream().map(Leaves::of).toList();
-        List<Leaves> offered = stored.stream().map(Leaves::of).toList();
-        List<String> common = wanted.getFirst().byPath.keySet().stream()
-                .filter(path -> Stream.concat(wanted.stream(), offered.stream())
-                        .allMatch(leaves -> leaves.byPath.containsKey(path)))
+    /** A property that is null holds nothing that could be lost. */
+    private static List<String> unknownNamesOf(Properties part) {
+        return part.unknown().keySet().stream()
+                .filter(name -> part.unknown().get(name) != JsonToken.VALUE_NULL)
                 .toList();
-        Map<Object, Deque<Leaves>> remaining = groupBy(offered, leaves -> leaves.at(common));
-        List<Object> ordered = new ArrayList<>();
-        for (Leaves element : wanted) {
-            Deque<Leaves> candidates = remaining.getOrDefault(element.at(common), new ArrayDeque<>());
-            Optional<Leaves> original =
-                    candidates.stream().filter(element::agreesWith).findFirst();
-            if (original.isEmpty()) {
-                return stored;
-            }
-            candidates.remove(original.get());
-            ordered.add(original.get().element);
-        }
-        return ordered;
     }
 
-    /** The plain values within an element. Those of an array count as one set, without the objects among them. */
-    private record Leaves(Object element, Map<String, Object> byPath) {
-
-        static Leaves of(Object element) {
-            Leaves leaves = new Leaves(element, new HashMap<>());
-            leaves.add("", element);
-            return leaves;
-        }
-
-        private void add(String path, Object value) {
-            if (value instanceof Properties object) {
-                object.values().forEach((name, property) -> add(path + "/" + name, property));
-            } else if (value instanceof Elements array) {
-                byPath.put(
-                        path,
-                        array.values().stream()
-                                .filter(UnknownProperties::isPlain)
-                                .collect(Collectors.toSet()));
-            } else {
-                byPath.put(path, value);
-            }
-        }
-
-        List<Object> at(List<String> paths) {
-            return paths.stream().map(byPath::get).toList();
-        }
-
-        /** Returns whether two elements are equal in the leaves that both have. */
-        boolean agreesWith(Leaves other) {
-            return byPath.entrySet().stream()
-                    .allMatch(
-                            leaf -> leaf.getValue().equals(other.byPath.getOrDefault(leaf.getKey(), leaf.getValue())));
-        }
+    private static Object idOf(Properties part) {
+        return contentOf(part.values().getOrDefault("id", JsonToken.VALUE_NULL));
     }
 
-    private static boolean isPlain(Object value) {
-        return !(value instanceof Properties || value instanceof Elements);
+    private static boolean hasId(Properties part) {
+        return idOf(part) != JsonToken.VALUE_NULL;
+    }
+
+    private static Object identityOf(Properties part) {
+        return Arrays.asList(part.type(), idOf(part));
+    }
+
+    /** Returns an object that is equal for trees that this version cannot tell apart. */
+    private static Object contentOf(Object tree) {
+        return switch (tree) {
+            case Properties object -> {
+                Map<String, Object> values = new HashMap<>(object.values());
+                values.replaceAll((_, value) -> contentOf(value));
+                yield new Properties(object.type(), values, Map.of());
+            }
+            case Elements array -> {
+                Stream<Object> values = array.values().stream().map(UnknownProperties::contentOf);
+                yield array.isSet() ? values.collect(Collectors.toSet()) : values.toList();
+            }
+            default -> tree;
+        };
+    }
+
+    /** Returns the outermost parts of a tree, also those within arrays and maps. */
+    private static Stream<Properties> partsOf(@Nullable Object tree) {
+        return switch (tree) {
+            case Properties part when part.type() != null -> Stream.of(part);
+            case Properties map -> map.values().values().stream().flatMap(UnknownProperties::partsOf);
+            case Elements array -> array.values().stream().flatMap(UnknownProperties::partsOf);
+            case null, default -> Stream.empty();
+        };
+    }
+
+    private static Stream<Properties> withInnerParts(Properties part) {
+        Stream<Properties> inner = part.values().values().stream().flatMap(UnknownProperties::partsOf);
+        return Stream.concat(Stream.of(part), inner.flatMap(UnknownProperties::withInnerParts));
+    }
+
+    private static Map<Object, List<Properties>> groupBy(List<Properties> parts, Function<Properties, Object> key) {
+        return parts.stream()
+                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toCollection(ArrayList::new)));
     }
 }

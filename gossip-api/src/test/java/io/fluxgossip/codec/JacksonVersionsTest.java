@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -72,8 +73,7 @@ class JacksonVersionsTest {
             Year year,
             YearMonth period) {}
 
-    private record Others(
-            Locale locale, Currency currency, UUID id, URI uri, Version version, Map<Locale, String> texts) {}
+    private record Others(Locale locale, Currency currency, UUID id, URI uri, Version version) {}
 
     /** Serialized with the name of its class. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
@@ -124,8 +124,7 @@ class JacksonVersionsTest {
                         Currency.getInstance("EUR"),
                         new UUID(1, 2),
                         URI.create("urn:a"),
-                        new Version(1, new NodeId("n", 2)),
-                        Map.of(Locale.US, "hi")),
+                        new Version(1, new NodeId("n", 2))),
                 new Cart(new Tea("green", 1)),
                 new Bean());
     }
@@ -134,6 +133,24 @@ class JacksonVersionsTest {
     @MethodSource("values")
     void jackson2And3WriteAndReadTheSameBytesAsDefaultJackson3(Object value) {
         check(value.getClass(), value);
+    }
+
+    private record Texts(Map<Locale, String> byLocale) {}
+
+    @ParameterizedTest
+    @CsvSource({"en-US, en_US", "de, de"})
+    void localeAsKeyOfAMapHasTheBytesOfStoredKeys(String tag, String stored) {
+        Texts texts = new Texts(Map.of(Locale.forLanguageTag(tag), "hi"));
+
+        for (JsonFormat<Texts> format : List.of(
+                Jackson3Format.standard(Texts.class),
+                Jackson3Format.sorted(Texts.class),
+                Jackson2Format.standard(Texts.class))) {
+            assertThat(format.write(texts))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("{\"byLocale\":{\"" + stored + "\":\"hi\"}}");
+            assertThat(format.read(format.write(texts))).isEqualTo(texts);
+        }
     }
 
     private static <T> void check(Class<T> type, Object value) {

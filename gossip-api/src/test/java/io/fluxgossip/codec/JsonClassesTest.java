@@ -187,4 +187,36 @@ class JsonClassesTest {
         assertThatThrownBy(() -> codec.encode(new Ticket(Stage.OPEN, Set.of(Stage.OPEN))))
                 .hasMessageContaining("Annotate Status with @JsonTypeInfo");
     }
+
+    /** Jackson takes the constructor for one that converts a text. */
+    public static final class CustomerId {
+        private final String value;
+
+        public CustomerId(String text) {
+            this.value = text;
+        }
+
+        public String getValue() {
+            return value;
+        }
+    }
+
+    @Test
+    void classWithOneFieldAndAConstructorIsRefused() {
+        assertThatThrownBy(() -> codec(CustomerId.class).encode(new CustomerId("ann")))
+                .hasMessageContainingAll("CustomerId", "Make it a record");
+    }
+
+    /** Has no text that it could be read from. */
+    record Seat(int row, int number) {}
+
+    /** Has a record as the key of a map. */
+    record Prices(Map<Seat, Integer> bySeat) {}
+
+    @Test
+    void recordAsKeyOfAMapIsRefusedAsAKey() {
+        assertThatThrownBy(() -> codec(Prices.class).encode(new Prices(Map.of(new Seat(1, 2), 5))))
+                .hasMessageContainingAll("Seat", "key of a map")
+                .hasMessageNotContaining("Make it a record");
+    }
 }

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxgossip.Codec;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.CodecException;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.LocalDate;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -85,73 +91,168 @@ class JsonUpdatesAndKeysTest {
 
     @Test
     void updateKeepsUnknownPropertiesExactly() {
-        String unknown = "'paths':['/a',null],'price':2.50,'huge':123456789012345678901234567890,'on':true}";
+        String unknown =
+                "'paths':['/a',null],'price':2.50,'zero':-0.0,'large':1.2345678E7,'huge':123456789012345678901234567890,'on':true}";
 
         assertThat(afterUpdate("{'sku':'a','count':1," + unknown, Item.class, item -> new Item("a", 2)))
                 .isEqualTo(json("{'sku':'a','count':2," + unknown));
     }
 
     @Test
-    void updateKeepsUnknownPropertiesOfNestedObjectsThatRemain() {
-        String stored = "{'first':{'sku':'a','count':1,'x':1},'map':{'m':{'sku':'m','count':1,'x':2},"
-                + "'gone':{'sku':'g','count':1,'x':3}}}";
+    void unchangedPartsKeepTheirPropertiesWhereverTheyMove() {
+        String stored = "{'first':{'sku':'a','count':1,'x':1},'list':[{'sku':'b','count':1,'x':2},"
+                + "{'sku':'c','count':1,'x':3}],'map':{'m':{'sku':'m','count':1,'x':4}}}";
+        Cart moved = new Cart(
+                new Item("c", 1),
+                List.of(new Item("d", 1), new Item("a", 1), new Item("b", 1)),
+                null,
+                Map.of("n", new Item("m", 1)));
 
-        assertThat(afterUpdate(
-                        stored,
-                        Cart.class,
-                        cart -> new Cart(new Item("a", 2), null, null, Map.of("m", new Item("m", 2)))))
-                .isEqualTo(json("{'first':{'sku':'a','count':2,'x':1},'list':null,'set':null,"
-                        + "'map':{'m':{'sku':'m','count':2,'x':2}}}"));
+        assertThat(afterUpdate(stored, Cart.class, _ -> moved))
+                .isEqualTo(json(
+                        "{'first':{'sku':'c','count':1,'x':3},'list':[{'sku':'d','count':1},{'sku':'a','count':1,'x':1},"
+                                + "{'sku':'b','count':1,'x':2}],'set':null,'map':{'n':{'sku':'m','count':1,'x':4}}}"));
     }
 
-    @Test
-    void elementsOfAListKeepTheirPropertiesWhenTheyMoveOrChange() {
-        String stored =
-                "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2},{'sku':'c','count':1,'x':3}]}";
-        List<Item> updated = List.of(new Item("c", 1), new Item("b", 5), new Item("a", 1), new Item("d", 1));
+    @ParameterizedTest
+    @ValueSource(strings = {"{'first':%s}", "{'list':[%s]}", "{'set':[%s]}", "{'map':{'m':%s}}"})
+    void changeOfAPartWithoutAnIdFailsAndNamesThePropertyAndTheWaysOut(String place) {
+        String stored = place.formatted("{'sku':'a','count':1,'x':1}");
+        Item changed = new Item("a", 2);
+        Cart updated = new Cart(changed, List.of(changed), Set.of(changed), Map.of("m", changed));
 
-        assertThat(afterUpdate(stored, Cart.class, cart -> new Cart(null, updated, null, null)))
-                .contains(json("[{'sku':'c','count':1,'x':3},{'sku':'b','count':5,'x':2},{'sku':'a','count':1,'x':1},"
-                        + "{'sku':'d','count':1}]"));
+        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, _ -> updated))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContainingAll("nothing was written", "Item", "'x'", "'id'", "@JsonIgnoreProperties(\"x\")");
+        cluster.advance(ofSeconds(2));
+        assertThat(texts.get("k")).isEqualTo(json(stored));
     }
 
     /** Is identified by its id. */
     record Login(String id, String role) {}
 
-    /** Is identified by a number with another name. */
-    record Grant(String role, int userId) {}
-
-    /** Has a list of each kind. */
-    record Account(@Nullable List<Login> logins, @Nullable List<Grant> grants) {}
+    /** Has a list of them. */
+    record Account(List<Login> logins) {}
 
     @Test
     void elementWithAnIdKeepsItsPropertiesAndOneWithANewIdGetsNone() {
         String stored = "{'logins':[{'id':'boss','role':'a','admin':true},{'id':'ann','role':'b','path':'/a'}]}";
         List<Login> updated = List.of(new Login("guest", "a"), new Login("ann", "c"));
 
-        assertThat(afterUpdate(stored, Account.class, account -> new Account(updated, null)))
+        assertThat(afterUpdate(stored, Account.class, account -> new Account(updated)))
                 .contains(json("[{'id':'guest','role':'a'},{'id':'ann','role':'c','path':'/a'}]"));
     }
 
-    @Test
-    void updateThatMayEditOrReplaceAnElementWithUnknownPropertiesFails() {
-        String stored = "{'grants':[{'role':'a','userId':1,'admin':true}]}";
-        Account replaced = new Account(null, List.of(new Grant("a", 2)));
+    /** Has a field whose name only ends with "id". */
+    record Quote(String id, int bid) {}
 
-        assertThatThrownBy(() -> afterUpdate(stored, Account.class, account -> replaced))
-                .isInstanceOf(CodecException.class)
-                .hasMessageContainingAll("nothing was written", "edits or replaces");
-        cluster.advance(ofSeconds(2));
-        assertThat(texts.get("k")).isEqualTo(json(stored));
+    /** Has a list of them. */
+    record Board(List<Quote> quotes) {}
+
+    @Test
+    void onlyThePropertyIdIdentifiesAPart() {
+        Board updated = new Board(List.of(new Quote("a", 2)));
+
+        assertThat(afterUpdate("{'quotes':[{'id':'a','bid':1,'x':1}]}", Board.class, _ -> updated))
+                .isEqualTo(json("{'quotes':[{'id':'a','bid':2,'x':1}]}"));
+    }
+
+    /** A way to pay. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Payment {}
+
+    /** Has the same properties as a bank account. */
+    record Card(int id) implements Payment {}
+
+    /** Has the same properties as a card. */
+    record Bank(int id) implements Payment {}
+
+    /** Has one way to pay. */
+    record Customer(Payment payment) {}
+
+    @Test
+    void partOfAnotherClassInheritsNothing() {
+        String card = "{'@type':'Card','id':1,'verified':true}";
+
+        assertThatThrownBy(
+                        () -> afterUpdate("{'payment':" + card + "}", Customer.class, _ -> new Customer(new Bank(1))))
+                .hasMessageContaining("'verified'");
     }
 
     @Test
-    void updateFailsIfAnElementMayBeAnEditOfEitherOfTwo() {
-        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'a','count':2,'x':2}]}";
-        Cart updated = new Cart(null, List.of(new Item("a", 3)), null, null);
+    void valueOfAnotherClassInheritsNothing() {
+        assertThatThrownBy(
+                        () -> afterUpdate("{'@type':'Card','id':1,'verified':true}", Payment.class, _ -> new Bank(1)))
+                .hasMessageContaining("'verified'");
+    }
 
-        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, cart -> updated))
-                .hasMessageContaining("edits or replaces");
+    @Test
+    void removalOfOneOfTwoElementsThatDifferOnlyInUnknownPropertiesFails() {
+        String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'a','count':1,'x':2}]}";
+        Cart updated = new Cart(null, List.of(new Item("a", 1)), null, null);
+
+        assertThatThrownBy(() -> afterUpdate(stored, Cart.class, _ -> updated)).hasMessageContaining("'x'");
+    }
+
+    @Test
+    void elementsOfASetThatThisVersionReadsAsOneAllStay() {
+        String stored = "{'set':[{'sku':'a','count':1,'x':1},{'sku':'a','count':1},{'sku':'b','count':1,'x':3}]}";
+        Cart updated = new Cart(null, null, Set.of(new Item("a", 1)), null);
+
+        assertThat(afterUpdate(stored, Cart.class, _ -> updated))
+                .contains(json("'set':[{'sku':'a','count':1,'x':1},{'sku':'a','count':1}]"));
+    }
+
+    /** No longer stores two of its properties. */
+    @JsonIgnoreProperties(value = "fax", ignoreUnknown = true)
+    record User(String name, @JsonIgnore @Nullable String password) {}
+
+    /** Has a list of them. */
+    record Team(List<User> users) {}
+
+    @Test
+    void propertiesThatTheClassIgnoresByNameAreDroppedFromChangedAndUnchangedParts() {
+        String stored = "{'users':[{'name':'a','password':'p','fax':'1'},{'name':'b','password':'q','fax':'2','x':1}]}";
+        Team updated = new Team(List.of(new User("c", null), new User("b", null)));
+
+        assertThat(afterUpdate(stored, Team.class, _ -> updated))
+                .isEqualTo(json("{'users':[{'name':'c'},{'name':'b','x':1}]}"));
+    }
+
+    @Test
+    void updateThatChangesNothingDropsAnIgnoredProperty() {
+        assertThat(afterUpdate("{'name':'a','password':'p'}", User.class, user -> user))
+                .isEqualTo(json("{'name':'a'}"));
+    }
+
+    /** Has a list of renamed elements, and counts them. */
+    record Menu(List<Dish> dishes) {}
+
+    /** Has been renamed, and counts its instances. */
+    record Dish(int id, @JsonAlias("title") String name) {
+        static final AtomicInteger CREATED = new AtomicInteger();
+
+        Dish {
+            CREATED.incrementAndGet();
+        }
+    }
+
+    @Test
+    void updateAfterAnAliasReadsEachElementAFewTimes() {
+        List<String> dishes = IntStream.range(0, 500)
+                .mapToObj(i -> "{'id':" + i + ",'title':'t','x':1}")
+                .toList();
+        int before = Dish.CREATED.get();
+
+        String updated = afterUpdate(
+                "{'dishes':" + dishes + "}",
+                Menu.class,
+                menu -> new Menu(menu.dishes().reversed()));
+
+        assertThat(updated)
+                .startsWith(json("{'dishes':[{'id':499,'name':'t','x':1},"))
+                .doesNotContain("title");
+        assertThat(Dish.CREATED.get() - before).isLessThan(10 * dishes.size());
     }
 
     @Test
@@ -164,11 +265,11 @@ class JsonUpdatesAndKeysTest {
     }
 
     @Test
-    void elementWithUnknownPropertiesIsRemovedWhileAnotherIsEdited() {
+    void elementWithUnknownPropertiesIsRemoved() {
         String stored = "{'list':[{'sku':'a','count':1,'x':1},{'sku':'b','count':1,'x':2}]}";
-        Cart shortened = new Cart(null, List.of(new Item("b", 2)), null, null);
+        Cart shortened = new Cart(null, List.of(new Item("b", 1)), null, null);
 
-        assertThat(afterUpdate(stored, Cart.class, cart -> shortened)).contains(json("[{'sku':'b','count':2,'x':2}]"));
+        assertThat(afterUpdate(stored, Cart.class, cart -> shortened)).contains(json("[{'sku':'b','count':1,'x':2}]"));
     }
 
     @Test
@@ -280,7 +381,37 @@ class JsonUpdatesAndKeysTest {
     }
 
     @Test
-    void elementThatIsStoredInOtherOrdersIsFoundAndRemovedInAllOfThem() {
+    void lookupInALargeSetDecodesOnlyElementsThatAreNew() {
+        SetTopic<String, Counted> sets =
+                cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Counted.class)));
+        Counted absent = new Counted(Set.of("x", "y"));
+        IntStream.range(0, 1_000)
+                .forEach(i -> sets.add("k", new Counted(Set.of("a" + i, "b"))).block());
+        assertThat(sets.contains("k", absent)).isFalse();
+        sets.add("k", new Counted(Set.of("c", "d"))).block();
+        int before = Counted.CREATED.get();
+
+        assertThat(sets.contains("k", absent)).isFalse();
+
+        assertThat(Counted.CREATED.get() - before).isLessThan(3);
+    }
+
+    /** A key whose set has a format of its own. */
+    record Stay(@JsonFormat(pattern = "dd.MM.yyyy") Set<LocalDate> nights) {}
+
+    @Test
+    void keyWithAFormattedSetIsListed() {
+        Topic<Stay, String> prices = cluster.node("n2").topic(TopicSpec.of("u", codec(Stay.class), Codec.utf8()));
+        Stay stay = new Stay(Set.of(LocalDate.of(2030, 1, 2), LocalDate.of(2030, 1, 3)));
+
+        prices.put(stay, "150").block();
+
+        assertThat(List.copyOf(prices.snapshot().keySet())).containsExactly(stay);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void elementThatIsStoredInOtherOrdersIsFoundAndRemovedInAllOfThem(int otherElements) {
         SetTopic<String, String> raw = cluster.node("n1").topic(TopicSpec.set("s", Codec.utf8(), Codec.utf8()));
         SetTopic<String, Audience> sets =
                 cluster.node("n2").topic(TopicSpec.set("s", Codec.utf8(), codec(Audience.class)));
@@ -290,12 +421,14 @@ class JsonUpdatesAndKeysTest {
                         "{'roles':['admin','buyer'],'limits':{'buyer':1,'admin':1},'path':['z','a']}",
                         otherPath)
                 .forEach(element -> raw.add("k", json(element)).block());
+        IntStream.range(0, otherElements)
+                .forEach(i -> sets.add("k", audience("a" + i, "b")).block());
         cluster.advance(ofSeconds(2));
 
         assertThat(sets.contains("k", audience("admin", "buyer"))).isTrue();
         sets.remove("k", audience("admin", "buyer")).block();
         cluster.advance(ofSeconds(2));
 
-        assertThat(raw.elements("k")).containsExactly(otherPath);
+        assertThat(raw.elements("k")).contains(otherPath).hasSize(otherElements + 1);
     }
 }

@@ -192,17 +192,24 @@ public final class EntryCodec<K, V> {
         return encode("value", parts.values(), value, key);
     }
 
-    /** Encodes the result of an update; see {@link #keepUnknown}. */
-    public Bytes encodeUpdate(Entry stored, V value) {
-        return keepUnknown(parts.values(), bytesOf(stored), encodeValue(stored.key(), value));
+    /** Returns whether a stored value may hold more than this version has decoded from it. */
+    public static <T> boolean mayHaveUnknown(Codec<T> codec, Bytes stored, Supplier<T> decoded) {
+        try {
+            return codec instanceof Codecs.Json<T> json && !json.json().isWrittenAs(decoded.get(), stored);
+        } catch (RuntimeException unwritable) {
+            return true;
+        }
     }
 
-    /** Adds to an updated JSON value the stored properties that this version does not know. */
-    public Bytes keepUnknown(Codec<?> codec, Bytes stored, Bytes updated) {
+    /** Encodes the result of an update. JSON keeps the replaced properties that this version does not know. */
+    public <T> Bytes encodeUpdate(Codec<T> codec, Bytes key, List<Bytes> replaced, T value) {
+        Bytes encoded = encode("value", codec, value, key);
         try {
-            return codec instanceof Codecs.Json<?> json ? json.json().keepUnknown(stored, updated) : updated;
+            return codec instanceof Codecs.Json<T> json && !replaced.isEmpty()
+                    ? json.json().keepUnknown(replaced, value)
+                    : encoded;
         } catch (RuntimeException fault) {
-            throw notEncoded("value", codec, null, fault);
+            throw notEncoded("value", codec, key, fault);
         }
     }
 
@@ -225,8 +232,12 @@ public final class EntryCodec<K, V> {
      */
     public <T> boolean hasCurrentForm(Codec<T> codec, Bytes key, Bytes stored) {
         Bytes written = encode("value", codec, decode("value", codec, stored, key), key);
-        return written.equals(stored)
-                || (codec instanceof Codecs.Json<?> json && json.json().includes(stored, written));
+        try {
+            return written.equals(stored)
+                    || (codec instanceof Codecs.Json<?> json && json.json().hasCurrentForm(stored));
+        } catch (RuntimeException fault) {
+            throw notEncoded("value", codec, key, fault);
+        }
     }
 
     /** Encodes an object with any codec; {@code role} names it in an error, such as "value" or "element". */

@@ -4,9 +4,11 @@ import io.fluxgossip.Codec;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.codec.JsonFormat;
 import io.fluxgossip.model.Bytes;
+import io.fluxgossip.model.Entry;
+import io.fluxgossip.protocol.merge.LargeSets;
+import io.fluxgossip.protocol.merge.MergedStore;
 import java.util.Arrays;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,23 +26,29 @@ public record SetElements<E>(Codec<E> codec) {
         return isReordering(sorted, encoded) ? sorted : encoded;
     }
 
-    /**
-     * Returns all bytes under which a set may hold an element.
-     *
-     * @param stored provides the elements of the set; called only if the element has several orders
-     */
-    public List<Bytes> formsOf(E element, Bytes encoded, Supplier<List<Bytes>> stored) {
+    /** Returns all bytes under which the set of a key may hold an element, first those under which it is added. */
+    public Stream<Bytes> formsOf(E element, Bytes encoded, MergedStore sets, Bytes key) {
         JsonFormat<E> format = sortingFor(element, encoded);
         if (format == null) {
-            return List.of(encoded);
+            return Stream.of(encoded);
         }
-        byte[] sorted = format.write(element);
-        Stream<Bytes> reordered =
-                stored.get().stream().filter(other -> isReordering(other, encoded) && sortsTo(format, other, sorted));
-        // An addition that is still queued is not among the stored elements.
-        return Stream.concat(Stream.of(sorted(element, encoded)), reordered)
-                .distinct()
-                .toList();
+        Bytes sorted = Bytes.wrap(format.write(element));
+        Stream<Bytes> reordered = Stream.of(key)
+                .flatMap(_ -> inOtherOrders(format, sorted, sets, sets.get(key)))
+                .filter(other -> isReordering(other, encoded));
+        return Stream.concat(Stream.of(isReordering(sorted, encoded) ? sorted : encoded), reordered)
+                .distinct();
+    }
+
+    /** A large set has an index, for which each element is decoded once. */
+    private Stream<Bytes> inOtherOrders(JsonFormat<E> format, Bytes sorted, MergedStore sets, @Nullable Entry set) {
+        LargeSets.Elements large =
+                set == null || set.value() == null ? null : sets.largeSets().find(set.value());
+        return large != null
+                ? large.withForm(sorted, other -> sortedIfOther(format, other)).stream()
+                : EntryCodec.elementsOf(sets, set).stream()
+                        .filter(other ->
+                                other.size() == sorted.size() && Objects.equals(sortedIfOther(format, other), sorted));
     }
 
     /** Returns null if the element has only one order. */
@@ -50,11 +58,13 @@ public record SetElements<E>(Codec<E> codec) {
                 : null;
     }
 
-    private boolean sortsTo(JsonFormat<E> format, Bytes stored, byte[] sorted) {
+    /** Returns the sorted form of a stored element; null if it has that form, or is unreadable. */
+    private @Nullable Bytes sortedIfOther(JsonFormat<E> format, Bytes stored) {
         try {
-            return Arrays.equals(format.write(codec.decode(stored)), sorted);
+            Bytes sorted = Bytes.wrap(format.write(codec.decode(stored)));
+            return sorted.equals(stored) ? null : sorted;
         } catch (RuntimeException unreadable) {
-            return false;
+            return null;
         }
     }
 

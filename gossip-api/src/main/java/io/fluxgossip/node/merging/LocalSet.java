@@ -3,14 +3,12 @@ package io.fluxgossip.node.merging;
 import io.fluxgossip.SetTopic;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Version;
-import io.fluxgossip.node.codec.EntryCodec;
 import io.fluxgossip.node.codec.SetElements;
 import io.fluxgossip.node.topic.CellTopic;
-import io.fluxgossip.protocol.merge.MergedStore;
 import io.fluxgossip.protocol.merge.MergedTopic;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -29,9 +27,8 @@ record LocalSet<K, E>(CellTopic<K, Set<E>> topic, SetElements<E> elements)
         return topic.codec().encode("element", elements.codec(), element);
     }
 
-    private List<Bytes> formsOf(Bytes key, E element) {
-        MergedStore store = topic.cells().store();
-        return elements.formsOf(element, encode(element), () -> EntryCodec.elementsOf(store, store.get(key)));
+    private Stream<Bytes> formsOf(Bytes key, E element) {
+        return elements.formsOf(element, encode(element), topic.cells().store(), key);
     }
 
     @Override
@@ -41,7 +38,8 @@ record LocalSet<K, E>(CellTopic<K, Set<E>> topic, SetElements<E> elements)
 
     @Override
     public Mono<Version> remove(K key, E element) {
-        return Flux.defer(() -> Flux.fromIterable(formsOf(topic.codec().encodeKey(key), element)))
+        return Flux.defer(() -> Flux.fromIterable(
+                        formsOf(topic.codec().encodeKey(key), element).toList()))
                 .flatMapSequential(form -> topic.cells().remove(key, () -> form))
                 .takeLast(1)
                 .singleOrEmpty();
@@ -50,8 +48,7 @@ record LocalSet<K, E>(CellTopic<K, Set<E>> topic, SetElements<E> elements)
     @Override
     public boolean contains(K key, E element) {
         Bytes keyBytes = topic.codec().encodeKey(key);
-        return formsOf(keyBytes, element).stream()
-                .anyMatch(form -> topic.cells().store().contains(keyBytes, form));
+        return formsOf(keyBytes, element).anyMatch(form -> topic.cells().store().contains(keyBytes, form));
     }
 
     @Override

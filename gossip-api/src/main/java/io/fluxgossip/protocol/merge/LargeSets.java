@@ -4,6 +4,7 @@ import io.fluxgossip.model.Bytes;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,12 +38,16 @@ public final class LargeSets {
         /** The result of the last count of this set or a similar one. */
         private volatile DistinctElements counted;
 
+        /** The index that {@link #withForm} has last used for this set or a similar one. */
+        private volatile DistinctElements byForm;
+
         /** @param predecessor an earlier state of the set; null if there is none */
         private Elements(Bytes token, SetCells cells, @Nullable Elements predecessor) {
             this.token = new WeakReference<>(token);
             this.cells = cells;
             this.checked = predecessor == null ? SetCells.EMPTY : predecessor.checked;
             this.counted = predecessor == null ? DistinctElements.NONE : predecessor.counted;
+            this.byForm = predecessor == null ? DistinctElements.NONE : predecessor.byForm;
         }
 
         /**
@@ -55,6 +60,19 @@ public final class LargeSets {
             DistinctElements updated = counted.updatedTo(cells, decoder);
             counted = updated;
             return updated.size();
+        }
+
+        /**
+         * Returns the elements that have a certain form. Converts those that have changed since the last call.
+         *
+         * @param formOf is the same function in each call; returns null for an element that need not be found
+         */
+        public List<Bytes> withForm(Bytes form, Function<Bytes, @Nullable Bytes> formOf) {
+            DistinctElements updated = byForm.updatedTo(cells, formOf::apply);
+            byForm = updated;
+            return Objects.requireNonNullElse(updated.byHashCode().get(form.hashCode()), List.<Bytes>of()).stream()
+                    .filter(element -> Objects.equals(formOf.apply(element), form))
+                    .toList();
         }
 
         public boolean contains(Bytes element) {
