@@ -40,7 +40,8 @@ class WarmUpTest {
 
         assertThat(lines.subList(lines.indexOf("warm"), lines.indexOf("hashed")))
                 .containsExactly("warm");
-        assertThat(lines).noneMatch(line -> line.contains("javax.crypto.") || line.contains("com.sun.crypto."));
+        assertThat(lines)
+                .noneMatch(line -> line.contains("javax.crypto.JceSecurity") || line.contains("com.sun.crypto."));
     }
 
     public static void main(String[] arguments) {

@@ -64,7 +64,7 @@ class GuideExampleTest {
                                     .responseContent()
                                     .asString()
                                     .blockFirst(Applications.LIMIT))
-                            .isEqualTo("data:on\n\n");
+                            .isEqualTo("data: on\n\n");
                 });
     }
 
@@ -80,7 +80,7 @@ class GuideExampleTest {
                             .uri("/flags/dark-mode")
                             .responseContent()
                             .asString()
-                            .filter("data:on\n\n"::equals)
+                            .filter("data: on\n\n"::equals)
                             .blockFirst(Applications.LIMIT));
             assertThat(flags.get("dark-mode")).isEqualTo("on");
         }

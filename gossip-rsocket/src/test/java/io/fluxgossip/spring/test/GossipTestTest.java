@@ -77,7 +77,7 @@ class GossipTestTest {
                         .responseContent()
                         .asString()
                         .blockFirst(Applications.LIMIT))
-                .isEqualTo("data:red\n\n");
+                .isEqualTo("data: red\n\n");
         Topic<String, String> there = cluster.node("n3").topic(Applications.Flags.FLAGS);
         there.value("colour").filter(Optional.of("red")::equals).blockFirst(Duration.ofSeconds(20));
     }
