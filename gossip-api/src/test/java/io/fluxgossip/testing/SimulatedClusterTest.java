@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
+import io.fluxgossip.MemberEvent;
 import io.fluxgossip.NodeSpec;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.TestNodes;
+import io.fluxgossip.model.Detection;
 import io.fluxgossip.model.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -195,6 +198,39 @@ class SimulatedClusterTest {
 
             assertThat(unchecked.size()).isEqualTo(4);
             assertThat(strict.time().minus(start)).isLessThan(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void pausedNodeSendsItsWritesOnlyAfterThePause() {
+        try (SimulatedCluster two = SimulatedCluster.of(2, 1)) {
+            List<Topic<String, String>> copies = two.topics(TopicSpec.of("t", Codec.utf8(), Codec.utf8()));
+            two.advance(Duration.ofSeconds(1));
+            two.pause("n1", Duration.ofSeconds(3));
+            copies.get(0).put("k", "v").subscribe();
+
+            two.advance(Duration.ofSeconds(2));
+            assertThat(copies.get(1).get("k")).isNull();
+            two.advance(Duration.ofSeconds(2));
+            assertThat(copies.get(1).get("k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void pauseOfAllNodesDoesNotDelayDetectionByHeartbeats() {
+        try (SimulatedCluster three = SimulatedCluster.of(3, 1, node -> node.detection(Detection.heartbeats()))) {
+            three.advance(Duration.ofMinutes(1));
+            List.of("n1", "n2", "n3").forEach(name -> three.pause(name, Duration.ofHours(8)));
+            three.advance(Duration.ofHours(8).plusSeconds(20));
+            CompletableFuture<?> failed = three.node("n1")
+                    .members()
+                    .ofType(MemberEvent.Failed.class)
+                    .next()
+                    .toFuture();
+
+            three.cutSilently(List.of("n3"), List.of("n1", "n2"));
+
+            assertThat(three.runUntil(failed::isDone)).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(45));
         }
     }
 }

@@ -32,7 +32,7 @@ final class HeartbeatDetector {
     /** The highest counter received of one member (0 if none), and the statistics of its arrivals. */
     private static final class Heartbeat {
         long count;
-        final PhiAccrual phi;
+        PhiAccrual phi;
 
         Heartbeat(long expectedIntervalMillis) {
             phi = new PhiAccrual(expectedIntervalMillis);
@@ -107,9 +107,12 @@ final class HeartbeatDetector {
         }
     }
 
-    /** Restarts the silence of all members, after this node was paused and could not receive heartbeats. */
-    void resetSilence() {
-        heartbeats.values().forEach(heartbeat -> heartbeat.phi.recordSignOfLife(context.nowMillis()));
+    /** Restarts all measurements after this node was paused, since the pause is neither a silence nor an interval. */
+    void restart() {
+        for (Heartbeat heartbeat : heartbeats.values()) {
+            heartbeat.phi = new PhiAccrual(expectedIntervalMillis);
+            heartbeat.phi.recordSignOfLife(context.nowMillis());
+        }
     }
 
     /** Returns the level of suspicion of a member; 0 if it is not tracked. */

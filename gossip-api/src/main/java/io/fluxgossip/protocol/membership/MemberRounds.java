@@ -101,14 +101,14 @@ final class MemberRounds {
 
     /** Restarts all measurements of failure detection, since members may have answered during the pause. */
     private void resetAfterPause() {
-        heartbeats.resetSilence();
+        heartbeats.restart();
         probes.clear();
         table.all().forEach(row -> row.resetSince(context.nowMillis()));
     }
 
     /** Restarts failure detection after an isolation, and contacts the members that this node has accused during it. */
     void onIsolationEnded() {
-        heartbeats.resetSilence();
+        heartbeats.restart();
         for (Row row : table.all()) {
             if (row.isPrivate()) {
                 probes.cancel(row.memberState().member());
