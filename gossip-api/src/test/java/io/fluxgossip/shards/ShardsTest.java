@@ -35,12 +35,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
@@ -637,5 +639,47 @@ class ShardsTest {
         assertThat(node.currentHealth().reasons())
                 .contains("work 'job' has not run for a minute: this node or the view of its rows is not ready")
                 .anyMatch(reason -> reason.contains("'" + SPEC.name() + "'") && reason.contains("maxKeys"));
+    }
+
+    private String holderOfWorkThatNeedsAMajority() {
+        cluster.nodes()
+                .forEach(node ->
+                        node.singleton("job").atLeast(3).run(stop -> stop).subscribe());
+        cluster.advance(ofSeconds(20));
+        return holders().getFirst();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 0", "true, 1", "false, 1"})
+    void smallerSideStopsBeforeTheMajorityStarts(boolean isSilent, int companions) {
+        String holder = holderOfWorkThatNeedsAMajority();
+        List<String> others = new ArrayList<>(List.of("n1", "n2", "n3", "n4", "n5"));
+        others.remove(holder);
+        List<String> minority = new ArrayList<>(others.subList(0, companions));
+        others.removeAll(minority);
+        minority.add(holder);
+        if (isSilent) {
+            cluster.cutSilently(minority, others);
+        } else {
+            cluster.cut(minority, others);
+        }
+
+        cluster.runUntil(() -> holders().stream().anyMatch(others::contains));
+
+        assertThat(holders()).hasSize(1);
+    }
+
+    @Test
+    void shortSuspicionStopsWorkThatNeedsAMajorityOnlyBriefly() {
+        String holder = holderOfWorkThatNeedsAMajority();
+        List<String> others = Stream.of("n1", "n2", "n3", "n4", "n5")
+                .filter(name -> !name.equals(holder))
+                .toList();
+        cluster.cutSilently(List.of(holder), others);
+        cluster.runUntil(() -> holders().isEmpty());
+
+        cluster.heal();
+
+        assertThat(cluster.runUntil(() -> !holders().isEmpty())).isLessThan(ofSeconds(3));
     }
 }
