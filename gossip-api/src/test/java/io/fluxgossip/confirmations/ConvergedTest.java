@@ -13,11 +13,14 @@ import io.fluxgossip.Put;
 import io.fluxgossip.Snapshot;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
+import io.fluxgossip.access.Access;
 import io.fluxgossip.codec.Codecs;
 import io.fluxgossip.fixtures.TestNodes;
 import io.fluxgossip.model.Bytes;
 import io.fluxgossip.model.Mode;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Message;
+import io.fluxgossip.simulation.ClusterHooks;
 import io.fluxgossip.testing.SimulatedCluster;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -356,5 +359,39 @@ class ConvergedTest {
             assertThat(states).hasValue(301);
             assertThat(tasks).hasValueLessThan(30);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stateThatIsReplacedDuringALongWaitIsNotEmitted(boolean isFirstElement) {
+        List<Topic<String, String>> copies = cluster.topics(SPEC);
+        cluster.advance(Duration.ofSeconds(5));
+        List<String> emitted = new ArrayList<>();
+        Flux<String> results =
+                copies.get(0).converged().mapNotNull(state -> state.get("cup")).doOnNext(emitted::add);
+        if (isFirstElement) {
+            copies.get(1).put("cup", "1-0").block();
+            // The member answers the catch-up, and then stands still.
+            Access.parts(cluster, ClusterHooks.class).onMessage((from, _, message) -> {
+                if (from.equals("n5")
+                        && message instanceof Message.ReceiptAnswer
+                        && cluster.time().toSeconds() < 6) {
+                    cluster.pause("n5", Duration.ofSeconds(4));
+                }
+            });
+            results.subscribe();
+        } else {
+            results.subscribe();
+            cluster.advance(Duration.ofSeconds(1));
+            cluster.cutSilently(List.of("n5"), List.of("n1", "n2", "n3", "n4"));
+            copies.get(1).put("cup", "1-0").block();
+        }
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(emitted).isEmpty();
+
+        copies.get(1).put("cup", "1-1").block();
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(emitted).containsOnly("1-1");
     }
 }

@@ -9,6 +9,7 @@ import io.fluxgossip.protocol.table.HashTrie;
 import io.fluxgossip.protocol.table.StoreSnapshot;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,11 @@ public record EncodedSnapshot(
                 && earlier.digest.watermarks().values().stream().allMatch(watermark -> watermark < gcWatermark);
     }
 
+    /** Returns whether a key that has a value in an earlier snapshot has another one here, or none. */
+    public boolean replacesValueOf(EncodedSnapshot earlier) {
+        return hasDifference(earlier, change -> shown(change.previous()) != null);
+    }
+
     /** Returns a copy without the entries of these keys. */
     public EncodedSnapshot without(List<Bytes> keys) {
         StoreSnapshot<Bytes, Entry> remaining = entries;
@@ -72,12 +78,13 @@ public record EncodedSnapshot(
 
     /** Returns whether this snapshot has other entries than an earlier one, or its digest covers further writes. */
     public boolean hasChangedSince(EncodedSnapshot earlier) {
-        return coversMoreThan(earlier) || showsOtherEntriesThan(earlier);
+        return coversMoreThan(earlier) || hasDifference(earlier, _ -> true);
     }
 
-    private boolean showsOtherEntriesThan(EncodedSnapshot earlier) {
+    /** Returns whether a key that passes a test shows another entry than in an earlier snapshot. */
+    private boolean hasDifference(EncodedSnapshot earlier, Predicate<KeyChange<Bytes, Entry>> test) {
         KeyChange<Bytes, Entry> next = earlier.entries.nextDifference(entries, null);
-        while (next != null && Objects.equals(shown(next.previous()), shown(next.entry()))) {
+        while (next != null && (Objects.equals(shown(next.previous()), shown(next.entry())) || !test.test(next))) {
             next = earlier.entries.nextDifference(entries, next.key());
         }
         return next != null;

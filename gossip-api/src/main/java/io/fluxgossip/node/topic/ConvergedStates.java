@@ -48,6 +48,9 @@ import reactor.core.publisher.Mono;
  */
 final class ConvergedStates {
 
+    /** Longest wait after which a state is emitted although some of its values have been replaced meanwhile. */
+    private static final long SHORT_WAIT_MILLIS = 1_000;
+
     private final Loop loop;
     private final SnapshotFeed snapshots;
     private final Store store;
@@ -132,21 +135,6 @@ final class ConvergedStates {
     }
 
     /**
-     * Emits a candidate state when the members have confirmed it. If this node has withdrawn writes of the candidate
-     * meanwhile, by dating them again after a clock fault or by purging a later delete, the confirmation proves nothing
-     * about those writes. The newest state is then confirmed instead.
-     */
-    private Mono<EncodedSnapshot> confirm(EncodedSnapshot candidate, Mono<Void> inquiry) {
-        Mono<EncodedSnapshot> newestState = Mono.defer(() -> snapshots.currentNumber() == candidate.number()
-                ? Mono.just(candidate)
-                : snapshots.flux().next());
-        return inquiry.then(newestState)
-                .flatMap(newest -> newest.mayHaveWithdrawnWritesOf(candidate)
-                        ? confirm(newest, inquiry)
-                        : Mono.just(withoutExpired(candidate, newest)));
-    }
-
-    /**
      * Removes the values from a candidate that have expired or lost their owner while the members were asked. A value
      * that a newer write has deleted stays, since that delete is not confirmed yet.
      */
@@ -208,6 +196,9 @@ final class ConvergedStates {
         /** Number of subscribers. Changed only within a {@code compute} call of {@link #feeds}, which is atomic. */
         private int referenceCount;
 
+        /** The wait for the last state, if it was long and values were replaced during it; otherwise 0. */
+        private volatile long outdatedWaitMillis;
+
         Feed(Ack ack) {
             this.ack = ack;
             lag.onConfirmationRequested();
@@ -268,6 +259,30 @@ final class ConvergedStates {
                                                 mode.get().interval()))
                                 .flatMap(state -> hasMemberReturned.getAsBoolean() ? firstState() : Mono.just(state));
                     });
+        }
+
+        /**
+         * Emits a candidate state when the members have confirmed it. The newest state is confirmed instead if the
+         * candidate is outdated, or if this node has withdrawn writes of it, by dating them again after a clock fault or
+         * by purging a later delete. The confirmation then proves nothing about those writes.
+         */
+        private Mono<EncodedSnapshot> confirm(EncodedSnapshot candidate, Mono<Void> inquiry) {
+            long startMillis = loop.now();
+            Mono<EncodedSnapshot> newestState = Mono.defer(() -> snapshots.currentNumber() == candidate.number()
+                    ? Mono.just(candidate)
+                    : snapshots.flux().next());
+            return inquiry.then(newestState).flatMap(newest -> {
+                EncodedSnapshot state = withoutExpired(candidate, newest);
+                long waitedMillis = loop.now() - startMillis;
+                long previousMillis = outdatedWaitMillis;
+                boolean isOutdated = waitedMillis > SHORT_WAIT_MILLIS && newest.replacesValueOf(state);
+                outdatedWaitMillis = isOutdated ? waitedMillis : 0;
+                // If the last state took as long, the topic is busy, and a newer state would be outdated too.
+                boolean isSkipped = isOutdated && waitedMillis > 2 * previousMillis;
+                return isSkipped || newest.mayHaveWithdrawnWritesOf(candidate)
+                        ? confirm(newest, inquiry)
+                        : Mono.just(state);
+            });
         }
 
         /** Completes when a state is published, and the next inquiry may begin. */
