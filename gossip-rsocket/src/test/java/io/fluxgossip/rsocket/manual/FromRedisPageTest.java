@@ -1,26 +1,32 @@
 package io.fluxgossip.rsocket.manual;
 
-import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxgossip.Ack;
 import io.fluxgossip.Codec;
-import io.fluxgossip.GossipNode;
+import io.fluxgossip.NotHeldException;
 import io.fluxgossip.Put;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.model.Entry;
+import io.fluxgossip.model.Version;
 import io.fluxgossip.testing.SimulatedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The recipe for sessions of the guide's page on Redis, and the rows of its table that its program lacks. */
 class FromRedisPageTest {
@@ -28,33 +34,39 @@ class FromRedisPageTest {
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1).latency(ofMillis(2));
 
-    private final Instance first = new Instance(cluster.node("n1"));
-    private final Instance second = new Instance(cluster.node("n2"));
+    private final Instance first = instanceOn("n1");
+    private final Instance second = instanceOn("n2");
 
-    private record Instance(Topic<String, String> sessions, Topic<String, String> revoked) {
-
-        Instance(GossipNode node) {
-            this(
-                    node.topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())),
-                    node.topic(TopicSpec.of("revoked", Codec.utf8(), Codec.utf8())));
-        }
+    private record Instance(Topic<String, String> sessions, Scheduler timer) {
+        private static final Duration LIMIT = ofSeconds(1);
 
         // docs begin
-        void logOut(String id) {
-            sessions.remove(id)
-                    .then(revoked.put(id, "", Put.expiring(ofDays(1))))
-                    .subscribe();
+        Mono<String> logIn(String id, String user) { // emits the cookie
+            return renew(id)
+                    .then(sessions.put(id, user, Put.expiring(ofHours(12))))
+                    .map(version -> id + " " + version);
         }
 
-        @Nullable
-        String userOf(String id) { // null after a logout
-            String user = revoked.containsKey(id) ? null : sessions.get(id);
-            if (user != null) {
-                sessions.put(id, user, Put.expiring(ofMinutes(30))).subscribe();
-            }
-            return user;
+        Mono<String> userOf(String id, Version login) { // empty without a session
+            Mono<String> read = Mono.fromSupplier(() -> sessions.containsKey("seen/" + id) ? sessions.get(id) : null);
+            return read.switchIfEmpty(
+                            sessions.await(login).timeout(LIMIT, timer).then(read))
+                    .delayUntil(user -> renew(id));
+        }
+
+        Mono<Version> logOut(String id) {
+            return sessions.remove(id, Ack.holders().orAlone(), LIMIT);
+        }
+
+        Mono<Version> renew(String id) {
+            return sessions.put("seen/" + id, "", Put.expiring(ofMinutes(30)));
         }
         // docs end
+    }
+
+    private Instance instanceOn(String name) {
+        return new Instance(
+                cluster.node(name).topic(TopicSpec.of("sessions", Codec.utf8(), Codec.utf8())), cluster.scheduler());
     }
 
     private void logIn(String id) {
@@ -62,37 +74,46 @@ class FromRedisPageTest {
         cluster.runUntilConverged();
     }
 
+    private Version versionOfLogin(String id) {
+        return Version.parse(
+                Objects.requireNonNull(cluster.await(first.logIn(id, "user-1"))).substring(id.length() + 1));
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void renewalThatCrossesALogoutDoesNotUndoIt(boolean isCut) {
-        logIn("s-1");
-        if (isCut) {
-            cluster.partition("n2");
+    @ValueSource(doubles = {0, 0.02})
+    void nextRequestOnAnotherInstanceSeesEachLoginAndLogout(double loss) {
+        cluster.advance(ofSeconds(5));
+        cluster.loss(loss);
+        int answered = 0;
+        for (int client = 0; client < 50; client++) {
+            String id = "s-" + client;
+            Version login = versionOfLogin(id);
+            assertThat(cluster.await(second.userOf(id, login).onErrorReturn(TimeoutException.class, "503")))
+                    .isIn("user-1", "503");
+
+            if (cluster.await(second.logOut(id).onErrorComplete(NotHeldException.class)) != null) {
+                assertThat(cluster.await(first.userOf(id, login))).isNull();
+                answered++;
+            }
         }
-        first.logOut("s-1");
-        cluster.advance(ofMillis(isCut ? 3_000 : 1));
-        assertThat(second.userOf("s-1")).isEqualTo("user-1");
-
-        cluster.heal();
-        cluster.runUntilConverged();
-
-        assertThat(first.sessions.get("s-1")).as("the renewal has won").isEqualTo("user-1");
-        assertThat(List.of(first, second)).allMatch(instance -> instance.userOf("s-1") == null);
-        cluster.advance(ofMinutes(31));
-        assertThat(first.sessions.size()).isZero();
+        assertThat(answered).isGreaterThanOrEqualTo(loss == 0 ? 50 : 45);
     }
 
     @Test
-    void logoutEndsASessionWhileTheRevokedIdsAreFull() {
-        Topic<String, String> full = cluster.node("n1")
-                .topic(TopicSpec.of("full", Codec.utf8(), Codec.utf8()).maxKeys(1));
-        full.put("s-0", "").block();
-        Instance instance = new Instance(first.sessions, full);
-        logIn("s-1");
+    void waitsOfACutOffInstanceFailAndItsRenewalDoesNotUndoALogout() {
+        Version known = versionOfLogin("s-1");
+        cluster.advance(ofSeconds(5));
+        cluster.cutSilently(List.of("n1"), List.of("n2"));
+        Version unknown = versionOfLogin("s-2");
 
-        instance.logOut("s-1");
+        assertThatThrownBy(() -> cluster.await(second.userOf("s-2", unknown)))
+                .hasCauseInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> cluster.await(first.logOut("s-1"))).isInstanceOf(NotHeldException.class);
+        assertThat(cluster.await(second.userOf("s-1", known))).isEqualTo("user-1");
+        cluster.heal();
+        cluster.runUntilConverged();
 
-        assertThat(instance.userOf("s-1")).isNull();
+        assertThat(cluster.await(second.userOf("s-1", known))).isNull();
     }
 
     @Test
