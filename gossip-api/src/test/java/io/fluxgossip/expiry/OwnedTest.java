@@ -14,6 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** Checks that owned entries expire on all nodes when their owner is gone, without a delete message. */
 class OwnedTest {
@@ -93,5 +97,36 @@ class OwnedTest {
         cluster.crash("n4");
         cluster.advance(Duration.ofMinutes(1));
         assertThat(topics.get(1).get("owned")).isEqualTo("of n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void returningOwnerShowsOnlyTheValuesThatItHasKept(boolean isSync, boolean isSilent) {
+        TopicSpec<String, String> spec = TopicSpec.of("visitors", Codec.utf8(), Codec.utf8())
+                .mode(isSync ? Mode.sync() : Mode.async(Duration.ofMinutes(1)));
+        List<Topic<String, String>> copies = cluster.topics(spec);
+        Topic<String, String> owner = copies.get(3);
+        List.of("stays", "removed")
+                .forEach(key -> owner.put(key, "", Put.owned()).block());
+        Disposable visit =
+                owner.track("left", "", Duration.ofSeconds(10), Flux.never()).subscribe();
+        cluster.advance(Duration.ofMinutes(5));
+        if (isSilent) {
+            cluster.cutSilently(List.of("n4"), List.of("n1", "n2", "n3"));
+        } else {
+            cluster.partition("n4");
+        }
+        owner.remove("removed").block();
+        visit.dispose();
+        cluster.advance(Duration.ofMinutes(5));
+        assertThat(copies.get(0).size()).isZero();
+        List<String> shown = new ArrayList<>();
+        copies.get(0).changes().ofType(Change.Put.class).subscribe(put -> shown.add((String) put.key()));
+
+        cluster.heal();
+
+        assertThat(cluster.runUntil(() -> copies.get(0).containsKey("stays"))).isLessThan(Duration.ofSeconds(15));
+        cluster.advance(Duration.ofMinutes(5));
+        assertThat(shown).containsExactly("stays");
     }
 }

@@ -132,7 +132,7 @@ class LyingPeerTest {
 
         private DigestResponse response() {
             return switch (random.nextInt(7)) {
-                case 6 -> new DigestResponse.Proof(topic(), delta(), delta());
+                case 6 -> new DigestResponse.Proof(topic(), delta(), delta().runs());
                 case 5 -> new DigestResponse.Listed(topic(), key(), hashed(), random.nextInt());
                 case 3 -> new DigestResponse.Found(topic(), delta(), random.nextBoolean());
                 case 4 -> new DigestResponse.Sketched(topic(), key(), random.nextInt(100), symbols(), random.nextInt());

@@ -78,7 +78,7 @@ public record PendingWrite(
         return new Entry(sharedKey, value, timestamp, origin, remaining, seenMillis).heldAt(nowMillis);
     }
 
-    public static PendingWrite ofCleanup(Bytes key, Bytes value) {
-        return new PendingWrite(key, value, null, null, Purpose.CLEANUP);
+    public static PendingWrite ofCleanup(Bytes key, Bytes value, @Nullable Lease lease) {
+        return new PendingWrite(key, value, lease, null, Purpose.CLEANUP);
     }
 }

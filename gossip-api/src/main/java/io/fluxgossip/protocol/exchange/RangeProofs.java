@@ -144,10 +144,10 @@ public final class RangeProofs {
      */
     static Optional<DigestResponse> respond(DigestRequest.Proof request, Replica replica, Budget budget) {
         if (replica.hasRefusedWrites()) {
-            return Optional.of(new DigestResponse.Proof(request.topic(), request.ranges(), Delta.EMPTY));
+            return Optional.of(new DigestResponse.Proof(request.topic(), request.ranges(), List.of()));
         }
         Delta unproven = replica.unprovenRanges().unprovenPartsOf(request.ranges());
-        Delta retired = request.wantsRetired() ? replica.retiredHistories(budget) : Delta.EMPTY;
+        List<Run> retired = request.wantsRetired() ? replica.retiredHistories(budget) : List.of();
         return unproven.isEmpty() && retired.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new DigestResponse.Proof(request.topic(), unproven, retired));
@@ -171,8 +171,8 @@ public final class RangeProofs {
     }
 
     /** An origin that is present here is left to the exchanges, which also bring its later writes. */
-    private void adoptRetired(OpenTopic topic, Delta retired) {
-        for (Run run : retired.runs()) {
+    private void adoptRetired(OpenTopic topic, List<Run> retired) {
+        for (Run run : retired) {
             if (run.isEmpty() && topic.isOriginAbsent(run.origin())) {
                 topic.replica().apply(run, context.maxTimestamp(), new ArrayList<>());
             }

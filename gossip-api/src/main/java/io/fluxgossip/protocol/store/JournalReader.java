@@ -53,6 +53,7 @@ public final class JournalReader {
         if (unproven != null) {
             replica.unprovenRanges().replaceAll(unproven);
         }
+        piece.retirement().forEach(replica.keyIndex().histories()::markRetiredLast);
     }
 
     private void merge(Delta delta, long writtenMillis) {

@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
  * <ul>
  *   <li>While the owner is present (alive or suspected), its values are shown.
  *   <li>While it has failed, they are hidden but kept, since it may only be disconnected.
+ *   <li>When it returns, they stay hidden until this node has its later writes, which may have removed them.
  *   <li>They expire when the owner has left or restarted, has been absent for {@code Detection.forgetAfter}, or when
  *       their room is needed. If the owner returns nevertheless, {@link DroppedValues} fetches them again.
  * </ul>
@@ -60,6 +61,9 @@ final class OwnedEntries {
     private static final class Owner {
         private final TimestampSet timestamps = new TimestampSet();
         private boolean isPresent;
+
+        /** Whether it has returned, and its later writes may not have arrived yet. */
+        private boolean isAwaited;
 
         Owner(boolean isPresent) {
             this.isPresent = isPresent;
@@ -108,6 +112,7 @@ final class OwnedEntries {
             boolean isPresent = peers.isPresent(origin);
             if (isPresent != owner.isPresent) {
                 owner.isPresent = isPresent;
+                owner.isAwaited = isPresent;
                 due.put(origin, 0L);
                 armEnd(origin, owner);
             } else if (!isPresent && peers.hasEnded(origin.life())) {
@@ -115,6 +120,26 @@ final class OwnedEntries {
             }
         });
         return hasDueKeys();
+    }
+
+    /** Returns the members that have returned, and whose values stay hidden until {@link #onCaughtUpWith}. */
+    List<NodeId> awaitedOwners() {
+        return owners.entrySet().stream()
+                .filter(owner -> owner.getValue().isAwaited)
+                .map(owner -> owner.getKey().life())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the first batch of the values that are shown again. */
+    List<Update> onCaughtUpWith(NodeId member) {
+        owners.forEach((origin, owner) -> {
+            if (owner.isAwaited && origin.life().equals(member)) {
+                owner.isAwaited = false;
+                due.put(origin, 0L);
+            }
+        });
+        return processDue();
     }
 
     boolean hasDueKeys() {
@@ -235,7 +260,7 @@ final class OwnedEntries {
             updates.add(replica.replace(entry, entry.orphaned(true).over()));
         } else if (mustExpire(ownerId, owner)) {
             updates.add(replica.drop(entry)); // Even a run that seems replaced may be up, if its clock was set back.
-        } else if (entry.isShown() != owner.isPresent) {
+        } else if (entry.isShown() != owner.isPresent && !owner.isAwaited) {
             updates.add(replica.replace(entry, entry.orphaned(!owner.isPresent)));
         }
     }

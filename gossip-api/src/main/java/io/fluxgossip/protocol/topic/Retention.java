@@ -58,6 +58,16 @@ sealed interface Retention permits StateRetention, EventRetention {
     /** Whether owned values are still to be hidden or shown after a change of the members. */
     boolean isUpdatingOwnedValues();
 
+    /** Returns the members that have returned, and whose owned values stay hidden until {@link #onCaughtUpWith}. */
+    default List<NodeId> awaitedOwners() {
+        return List.of();
+    }
+
+    /** Called when this node holds what a member held after its return, or will not get it. */
+    default List<Update> onCaughtUpWith(NodeId owner) {
+        return List.of();
+    }
+
     /** Cancels the scheduled work. */
     void close();
 }

@@ -144,7 +144,17 @@ final class StateRetention implements Retention {
 
     @Override
     public boolean isUpdatingOwnedValues() {
-        return owned.hasDueKeys();
+        return owned.hasDueKeys() || !owned.awaitedOwners().isEmpty();
+    }
+
+    @Override
+    public List<NodeId> awaitedOwners() {
+        return owned.awaitedOwners();
+    }
+
+    @Override
+    public List<Update> onCaughtUpWith(NodeId owner) {
+        return owned.onCaughtUpWith(owner);
     }
 
     @Override

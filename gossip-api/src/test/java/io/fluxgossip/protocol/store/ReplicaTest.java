@@ -293,7 +293,7 @@ class ReplicaTest {
         receive(replica, X, 3, "l", "v");
         assertThat(receive(replica, X, 4, "k", "v").refusal()).isEqualTo(Refusal.TOPIC_FULL);
         assertThatThrownBy(() -> check(replica, "k", "v")).isInstanceOf(WriteRefusedException.class);
-        assertThatCode(() -> replica.checkWrite(PendingWrite.ofCleanup(Bytes.utf8("k"), Bytes.EMPTY)))
+        assertThatCode(() -> replica.checkWrite(PendingWrite.ofCleanup(Bytes.utf8("k"), Bytes.EMPTY, null)))
                 .doesNotThrowAnyException();
     }
 

@@ -9,12 +9,14 @@ import io.fluxgossip.model.Limits;
 import io.fluxgossip.model.NodeId;
 import io.fluxgossip.model.TopicConfig;
 import io.fluxgossip.model.Version;
+import io.fluxgossip.protocol.message.Budget;
 import io.fluxgossip.protocol.message.DormantTombstone;
 import io.fluxgossip.protocol.message.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,5 +174,34 @@ class RetiredOriginsTest {
         leave();
         assertThat(replica.expectedPeerState().expectedSum(Digest.EMPTY))
                 .hasValue(replica.fingerprint().state());
+    }
+
+    /** Retires origins whose names are in the opposite order of their age, and returns them, oldest first. */
+    private List<NodeId> retireOneAfterTheOther() {
+        List<NodeId> origins = IntStream.range(0, 100)
+                .mapToObj(i -> new NodeId("pod-" + (999 - i), 1))
+                .toList();
+        origins.forEach(origin -> replica.apply(new Run(origin, 0, 1, List.of()), Long.MAX_VALUE, new ArrayList<>()));
+        assertThat(replica.recentlyRetired()).isEqualTo(origins);
+        return origins;
+    }
+
+    @Test
+    void newNodeIsSentTheRetiredOriginsOldestFirst() {
+        List<NodeId> origins = retireOneAfterTheOther();
+
+        assertThat(replica.retiredHistories(new Budget(1 << 20)))
+                .map(Run::origin)
+                .isEqualTo(origins);
+    }
+
+    @Test
+    void journalRestoresTheOrderOfRetirement() {
+        List<NodeId> origins = retireOneAfterTheOther();
+        JournalReader reader = new JournalReader("t", new NodeId("self", 2));
+
+        new JournalCursor("t", replica, millis -> millis).copyTo(reader, 0, 0);
+
+        assertThat(reader.replica().recentlyRetired()).isEqualTo(origins);
     }
 }

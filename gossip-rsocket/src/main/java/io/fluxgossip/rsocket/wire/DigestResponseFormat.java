@@ -234,7 +234,7 @@ final class DigestResponseFormat {
 
     private static void writeProof(DigestResponse.Proof proof, FieldWriter out) {
         RunFormat.writeAll(PROOF_UNPROVEN, proof.unproven(), out);
-        RunFormat.writeAll(PROOF_RETIRED, proof.retired(), out);
+        proof.retired().forEach(run -> out.nested(PROOF_RETIRED, run, RunFormat::write));
     }
 
     private static Function<String, DigestResponse> readProof(FieldReader in) {
@@ -247,6 +247,6 @@ final class DigestResponseFormat {
                 default -> in.skip(tag);
             }
         }
-        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), new Delta(retired));
+        return topic -> new DigestResponse.Proof(topic, new Delta(unproven), retired);
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxgossip.rsocket.wire;
 
+import io.fluxgossip.model.NodeId;
 import io.fluxgossip.protocol.message.Delta;
 import io.fluxgossip.protocol.message.Message.State;
 import io.fluxgossip.protocol.message.Run;
@@ -28,6 +29,9 @@ final class StateFormat {
     /** Only in a journal: all unproven ranges, if they have changed. */
     private static final int UNPROVEN = 5 << Tags.SHIFT | Tags.LENGTH;
 
+    /** Only in a journal: origins in the order of their retirement, each as a segment that says nothing else. */
+    private static final int RETIREMENT = 6 << Tags.SHIFT | Tags.LENGTH;
+
     // The field of Ranges
     private static final int RANGES = 1 << Tags.SHIFT | Tags.LENGTH;
 
@@ -42,6 +46,8 @@ final class StateFormat {
         if (unproven != null) {
             out.nested(UNPROVEN, unproven, (ranges, fields) -> RunFormat.writeAll(RANGES, ranges, fields));
         }
+        state.retirement()
+                .forEach(origin -> out.nested(RETIREMENT, new Run(origin, 0, 1, List.of()), RunFormat::write));
     }
 
     static State read(FieldReader in) {
@@ -50,6 +56,7 @@ final class StateFormat {
         List<Run> beyondGaps = new ArrayList<>();
         boolean last = false;
         Delta unproven = null;
+        List<NodeId> retirement = new ArrayList<>();
         for (int tag = in.nextTag(); tag != Tags.END; tag = in.nextTag()) {
             switch (tag) {
                 case TOPIC -> topic = in.topic();
@@ -57,10 +64,12 @@ final class StateFormat {
                 case BEYOND_GAPS -> beyondGaps.add(in.nested(RunFormat::read));
                 case LAST -> last = in.flag();
                 case UNPROVEN -> unproven = in.nested(StateFormat::readRanges);
+                case RETIREMENT -> retirement.add(in.nested(RunFormat::read).origin());
                 default -> in.skip(tag);
             }
         }
-        return new State(in.required("topic", topic), new Delta(runs), new Delta(beyondGaps), last, unproven);
+        return new State(
+                in.required("topic", topic), new Delta(runs), new Delta(beyondGaps), last, unproven, retirement);
     }
 
     private static Delta readRanges(FieldReader in) {

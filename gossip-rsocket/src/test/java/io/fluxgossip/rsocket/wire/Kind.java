@@ -95,7 +95,13 @@ enum Kind {
                         List.of(TopicState.values()).get(any.index() % 3)));
             case STATE_REQUEST -> new Tell(new StateRequest(any.topic(), any.digest(), any.number()));
             case STATE ->
-                new Tell(new State(any.topic(), any.delta(), any.delta(), any.flag(), any.flag() ? any.delta() : null));
+                new Tell(new State(
+                        any.topic(),
+                        any.delta(),
+                        any.delta(),
+                        any.flag(),
+                        any.flag() ? any.delta() : null,
+                        any.delta().runs().stream().map(run -> run.origin()).toList()));
             case ANNOUNCE ->
                 new Tell(new Announce(
                         any.topic(),
