@@ -47,6 +47,9 @@ final class DurableTopics {
     /** The subject under which health records the faults of reading. No topic has this name. */
     private static final String READING = "";
 
+    /** Shortest time between two visits of all writers, so that opening many topics does not visit them for each. */
+    private static final long FLUSH_PAUSE_MILLIS = 100;
+
     private final SharedAllowance allowance = new SharedAllowance(this::topicCount);
     private final Loop loop;
     private final GossipCore core;
@@ -71,6 +74,7 @@ final class DurableTopics {
     private final Map<String, JournalWriter.FinalState> closedWriters = new LinkedHashMap<>();
 
     private final boolean hasStoredEntries;
+    private long nextFlushMillis;
 
     /** How the journal has lost records; null if it has not, or all open topics have been refilled since. */
     private @Nullable String loss;
@@ -181,7 +185,7 @@ final class DurableTopics {
     private Mono<Void> whenStored(String topic) {
         return Mono.defer(() -> {
             OneTimeSignal stored = new OneTimeSignal();
-            loop.background().run(() -> awaitStored(topic, stored));
+            loop.storageSteps().run(() -> awaitStored(topic, stored));
             return stored.hasHappened() && !loop.isWithin()
                     ? stored.asMono()
                     : stored.asMono().publishOn(loop.delivery());
@@ -329,7 +333,10 @@ final class DurableTopics {
     /** Lets every writer write what is due, since a topic can also change without an update. */
     void flushAll() {
         assert loop.isWithin();
-        writers.values().forEach(JournalWriter::writeIfDue);
+        if (!writers.isEmpty() && loop.now() >= nextFlushMillis) {
+            nextFlushMillis = loop.now() + FLUSH_PAUSE_MILLIS;
+            writers.values().forEach(JournalWriter::writeIfDue);
+        }
     }
 
     /** Reports to the node's health whether a topic waits in vain for its stored entries. */

@@ -17,7 +17,7 @@ public interface Storage {
 
     /**
      * Opens the journal of a node; an empty one at its first start. Fails with a {@link StorageException} if it belongs
-     * to another node or cluster, is in use, was written by a newer version, or cannot be reached. One that is damaged
+     * to another cluster, is in use, was written by a newer version, or cannot be reached. One that is damaged
      * is set aside, not overwritten, and the new journal has the records that could be read.
      */
     Mono<Journal> open(String cluster, NodeId node);

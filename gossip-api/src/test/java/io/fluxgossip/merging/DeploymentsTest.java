@@ -13,10 +13,10 @@ import io.fluxgossip.SetTopic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.testing.MemoryStorage;
 import io.fluxgossip.testing.SimulatedCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -93,11 +93,11 @@ class DeploymentsTest {
         SetTopic<String, String> running = cluster.topics(SETS).getFirst();
         cluster.advance(ofMinutes(1));
         cluster.pause("n3", ofSeconds(3));
-        var removal = cluster.add("n5").topic(SETS).remove("lobby", "ann").toFuture();
-        cluster.advance(Duration.ofMillis(delayMillis));
-        assertThat(removal).isNotDone();
+        SetTopic<String, String> starting = cluster.add("n5").topic(SETS);
+        assertThat(starting.ready().toFuture()).isNotDone();
 
-        running.add("lobby", "ann").subscribe();
+        cluster.scheduler().schedule(() -> running.add("lobby", "ann").subscribe(), delayMillis, TimeUnit.MILLISECONDS);
+        starting.remove("lobby", "ann").subscribe();
         cluster.advance(ofMinutes(1));
 
         assertThat(cluster.topics(SETS)).allMatch(set -> set.contains("lobby", "ann"));

@@ -45,15 +45,14 @@ record Owner(int format, String cluster, String node) {
     }
 
     /**
-     * Refuses a file that belongs to another node, and marks one that is new.
+     * Refuses a file that belongs to another cluster, and names this node in it.
      *
      * @throws IllegalStateException if the file is damaged
      */
     void claim(MVStore store, Path path) {
-        if (isNew(store)) {
+        check(store, path);
+        if (isNew(store) || !equals(read(store))) {
             write(store);
-        } else {
-            check(store, path);
         }
     }
 
@@ -71,10 +70,10 @@ record Owner(int format, String cluster, String node) {
             throw new StorageException("the journal " + path + " has format " + other.format
                     + ", and this version knows " + format + " at most; start the version that wrote it");
         }
-        if (!cluster.equals(other.cluster) || !node.equals(other.node)) {
+        if (!cluster.equals(other.cluster)) {
             throw new StorageException("the journal " + path + " belongs to node " + other.node + " of cluster "
                     + other.cluster + ", and not to " + node + " of " + cluster
-                    + "; give each node a directory or a name of its own");
+                    + "; give each node a directory of its own");
         }
     }
 

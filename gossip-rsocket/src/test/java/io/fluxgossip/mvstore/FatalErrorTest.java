@@ -61,7 +61,8 @@ class FatalErrorTest implements RecordingFiles.Listener {
         Storage.Journal journal =
                 storage.open("shop", NODE).blockOptional(LIMIT).orElseThrow();
         Mono<?> call = switch (name) {
-            case "open" -> storage.open("shop", new NodeId("n2", 1));
+            case "open" ->
+                MvStorage.in(RecordingFiles.in(folder, this).resolve("other")).open("shop", NODE);
             case "records" -> journal.records("t").then();
             case "append" -> journal.append(RECORD, true);
             case "forget" -> journal.forget("t", 1);

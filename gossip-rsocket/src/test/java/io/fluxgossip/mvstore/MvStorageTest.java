@@ -97,7 +97,8 @@ class MvStorageTest {
         assertThat(Files.size(file())).isLessThan(sizeBefore / 10);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("web-0.mv", "web-0.mv.lock", "opening.lock");
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder("web-0.mv", "web-0.mv.lock", "node.lock", "node.reserve");
         Storage.Journal reopened = open();
         assertThat(read(reopened)).hasSize(10);
         reopened.close().block(LIMIT);
@@ -153,14 +154,8 @@ class MvStorageTest {
     }
 
     @Test
-    void fileOfAnotherNodeOrClusterIsRefused() throws IOException {
+    void fileOfAnotherClusterIsRefused() {
         open().close().block(LIMIT);
-        Files.copy(file(), directory.resolve("web-1.mv"));
-        assertThatThrownBy(() -> MvStorage.in(directory)
-                        .open("shop", new NodeId("web-1", 1))
-                        .block(LIMIT))
-                .isInstanceOf(StorageException.class)
-                .hasMessageContaining("belongs to node web-0 of cluster shop");
         assertThatThrownBy(() -> MvStorage.in(directory).open("bank", NODE).block(LIMIT))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("and not to web-0 of bank");

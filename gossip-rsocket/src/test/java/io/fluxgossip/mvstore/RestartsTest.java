@@ -2,6 +2,7 @@ package io.fluxgossip.mvstore;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxgossip.Codec;
 import io.fluxgossip.GossipNode;
@@ -10,6 +11,7 @@ import io.fluxgossip.Seeds;
 import io.fluxgossip.Topic;
 import io.fluxgossip.TopicSpec;
 import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.model.StorageException;
 import io.fluxgossip.rsocket.RSocketGossip;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,14 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.h2.mvstore.MVStore;
-import org.junit.jupiter.api.RepeatedTest;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Flux;
 
 /** What a node finds in its directory after a change of its name, and after damage. */
 class RestartsTest {
@@ -84,86 +85,82 @@ class RestartsTest {
                 .isEmpty();
     }
 
+    private List<String> files() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     @Test
-    void noStoreIsTakenOverWhileANodeRunsInTheDirectory() {
+    void secondNodeInADirectoryIsRefusedAndChangesNothing() throws IOException {
         try (GossipNode running = node("running").startNow(LIMIT)) {
             running.topic(FLAGS).put("own", "on").block(LIMIT);
-            store("stopped");
+            List<String> before = files();
 
-            assertThat(storedBy(node("new"))).isEmpty();
+            assertThatThrownBy(() -> node("second").startNow(LIMIT))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("a directory of its own");
+
+            assertThat(files()).isEqualTo(before);
         }
     }
 
     @Test
-    void formerUserAndItsSuccessorRunTogetherInEitherOrder() {
-        store("a");
-        try (GossipNode successor = node("b").startNow(LIMIT)) {
-            assertThat(storedBy(node("a"))).isEqualTo(STORED);
-            successor.topic(FLAGS).put("of b", "on").block(LIMIT);
-        }
-
-        try (GossipNode former = node("a").startNow(LIMIT)) {
-            assertThat(former.topic(FLAGS).snapshot()).isEqualTo(STORED);
-            assertThat(storedBy(node("b"))).containsAllEntriesOf(STORED).containsKey("of b");
-        }
-    }
-
-    @Test
-    void changingNamesKeepAllWritesInTwoFiles() throws IOException {
-        for (int run = 0; run < 5; run++) {
-            try (GossipNode node = node("host-" + run).startNow(LIMIT)) {
+    void changingNamesKeepAllWritesInOneFile() throws IOException {
+        List<String> names = List.of("blue", "green", "blue", "red", "green");
+        for (int run = 0; run < names.size(); run++) {
+            try (GossipNode node = node(names.get(run)).startNow(LIMIT)) {
                 assertThat(node.topic(FLAGS).size()).isEqualTo(run);
                 node.topic(FLAGS).put("run-" + run, "on").block(LIMIT);
             }
         }
 
-        try (Stream<Path> files = Files.list(directory)) {
-            assertThat(files.map(file -> String.valueOf(file.getFileName())))
-                    .allMatch(name -> name.matches("host-[34].*|opening.lock"));
+        assertThat(files()).containsExactly("green.mv", "green.mv.lock", "node.lock", "node.reserve");
+    }
+
+    /** Adds a file with one key, as older versions have left several in one directory. */
+    private void addFile(String name, @Nullable String key, Path scratch) throws IOException {
+        Path other = scratch.resolve(name);
+        try (GossipNode node = node(name).storage(MvStorage.in(other)).startNow(LIMIT)) {
+            if (key != null) {
+                node.topic(FLAGS).put(key, "on").block(LIMIT);
+            }
         }
+        Files.move(other.resolve(name + ".mv"), directory.resolve(name + ".mv"));
     }
 
     @Test
-    void storeOfAFormerUserThatHasReturnedIsNotDeleted() {
-        store("a");
-        storedBy(node("b"));
-        storedBy(node("a"));
-        storedBy(node("b"));
+    void nodeOpensItsOwnFileAmongSeveralAndANewNameHasToChoose(@TempDir Path scratch) throws IOException {
+        addFile("a", "of a", scratch);
+        addFile("b", "of b", scratch);
 
-        storedBy(node("c"));
+        assertThatThrownBy(() -> node("c").startNow(LIMIT)).hasMessageContainingAll("a.mv", "b.mv", "Move all but");
+        assertThat(storedBy(node("a"))).containsOnlyKeys("of a");
+        assertThat(storedBy(node("b"))).containsOnlyKeys("of b");
+    }
 
-        assertThat(directory.resolve("a.mv")).exists();
+    @ParameterizedTest
+    @ValueSource(strings = {"blue", "green", "red"})
+    void fileThatIsMarkedAsCopiedYieldsToItsSuccessorAndStays(String name, @TempDir Path scratch) throws IOException {
+        addFile("green", "current", scratch);
+        addFile("failed-start", null, scratch);
+        Files.createFile(directory.resolve("blue.mv.copied"));
+        addFile("blue", "revoked", scratch);
+
+        assertThat(storedBy(node(name))).containsOnlyKeys("current");
+        assertThat(storedBy(node(name))).containsOnlyKeys("current");
+        assertThat(files()).anyMatch(file -> file.matches(name.equals("blue") ? "blue.mv.outdated-.*" : "blue.mv"));
     }
 
     @Test
-    void originalIsNotDeletedWhileItsCopyIsDamaged() throws IOException {
+    void damagedFileKeepsItsLossThroughChangesOfTheName() throws IOException {
         store("a");
-        storedBy(node("b"));
-        damage("b");
+        damage("a");
 
+        assertWaitsForARefill("b");
         assertWaitsForARefill("c");
-        assertWaitsForARefill("d");
-
-        assertThat(storedBy(node("a"))).isEqualTo(STORED);
-    }
-
-    @RepeatedTest(10)
-    void oneOfTwoNewNamesThatStartTogetherTakesOver() {
-        store("a");
-        store("b");
-
-        List<GossipNode> nodes = Flux.just("c", "d")
-                .flatMap(name -> node(name).start())
-                .collectList()
-                .blockOptional(LIMIT)
-                .orElseThrow();
-
-        try {
-            assertThat(nodes.stream().map(node -> node.topic(FLAGS).size()))
-                    .containsExactlyInAnyOrder(STORED.size(), 0);
-        } finally {
-            nodes.forEach(GossipNode::close);
-        }
     }
 
     @Test
@@ -183,7 +180,7 @@ class RestartsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5_000, 8_192})
-    void fileWhoseOwnerIsUnreadableIsLeftAloneAndKeepsANewNameUnready(int length) throws IOException {
+    void fileWhoseOwnerIsUnreadableIsSetAsideAndKeepsANewNameUnready(int length) throws IOException {
         store("old-host");
         Path file = directory.resolve("old-host.mv");
         byte[] cut = Arrays.copyOf(Files.readAllBytes(file), length);
@@ -192,7 +189,10 @@ class RestartsTest {
         assertWaitsForARefill("new-host");
         assertWaitsForARefill("newer-host");
 
-        assertThat(file).hasBinaryContent(cut);
+        assertThat(files())
+                .filteredOn(name -> name.contains(".damaged-"))
+                .singleElement()
+                .satisfies(name -> assertThat(directory.resolve(name)).hasBinaryContent(cut));
     }
 
     @Test

@@ -169,6 +169,9 @@ public final class JournalWriter {
     /** The time at which a failed rewrite is repeated. */
     private long nextCopyMillis;
 
+    /** What the listener has last received. */
+    private boolean wasHealthy = true;
+
     /** The last answer of {@link Storage.Journal#hasRoom}. */
     private boolean hasRoom = true;
 
@@ -208,7 +211,7 @@ public final class JournalWriter {
 
     private JournalCursor attachCursor() {
         JournalCursor cursor = core.attachJournal(topic);
-        cursor.setDemandListener(() -> loop.background().submit(this::writeIfDue));
+        cursor.setDemandListener(() -> loop.storageSteps().submit(this::writeIfDue));
         return cursor;
     }
 
@@ -294,7 +297,6 @@ public final class JournalWriter {
                         topic);
             }
             reportHealth();
-            loop.requestStatusCheck();
         }
         return hasRoom;
     }
@@ -326,7 +328,7 @@ public final class JournalWriter {
             writeChanges();
         } else if (timerMillis == 0 || dueMillis < timerMillis) {
             timerMillis = dueMillis;
-            loop.schedule(() -> loop.background().submit(this::onTimer), dueMillis - now);
+            loop.schedule(() -> loop.storageSteps().submit(this::onTimer), dueMillis - now);
         }
     }
 
@@ -451,7 +453,7 @@ public final class JournalWriter {
         pendingAppend = stored;
         stored.doOnNext(size -> recordAppendTime(System.nanoTime() - startNanos))
                 .subscribe(
-                        size -> loop.background().submit(() -> {
+                        size -> loop.storageSteps().submit(() -> {
                             generation.bytes += size;
                             generation.hasWholeBatch |= piece.last();
                             resume(onStored);
@@ -573,9 +575,13 @@ public final class JournalWriter {
     }
 
     private void reportHealth() {
+        boolean isHealthy = failure == null && copyFailure == null && hasRoom && undeletedBefore == null && mayDelete;
         if (phase != Phase.FINISHED) {
-            storageHealthListener.accept(
-                    failure == null && copyFailure == null && hasRoom && undeletedBefore == null && mayDelete);
+            storageHealthListener.accept(isHealthy);
+        }
+        if (isHealthy != wasHealthy) {
+            wasHealthy = isHealthy;
+            loop.requestStatusCheck();
         }
     }
 
@@ -689,7 +695,7 @@ public final class JournalWriter {
 
     /** Appends one piece of changes and forces it to the disk, and emits whether more pieces follow. */
     private Mono<Boolean> appendRemainingPiece() {
-        return Mono.<State>create(sink -> loop.background().run(() -> sink.success(changeCursor.next(loop.now()))))
+        return Mono.<State>create(sink -> loop.storageSteps().run(() -> sink.success(changeCursor.next(loop.now()))))
                 .flatMap(piece -> {
                     boolean isSkipped = canSkip(piece);
                     isBatchEnded = piece.last();

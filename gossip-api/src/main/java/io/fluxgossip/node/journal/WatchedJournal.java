@@ -6,6 +6,7 @@ import io.fluxgossip.storage.Storage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
@@ -21,7 +22,10 @@ public final class WatchedJournal implements Storage.Journal {
     private final Storage.Journal journal;
     private final Loop loop;
     private final AtomicInteger openCalls = new AtomicInteger();
-    private volatile long progressMillis;
+    private final AtomicBoolean isCounting = new AtomicBoolean();
+
+    /** The time without progress. It is counted by a timer, so a pause of the process adds only one second. */
+    private final AtomicInteger silentSeconds = new AtomicInteger();
 
     public WatchedJournal(Storage.Journal journal, Loop loop) {
         this.journal = journal;
@@ -29,7 +33,7 @@ public final class WatchedJournal implements Storage.Journal {
     }
 
     boolean isHung() {
-        return openCalls.get() > 0 && loop.now() - progressMillis >= HANG.toMillis();
+        return openCalls.get() > 0 && silentSeconds.get() >= HANG.toSeconds();
     }
 
     static StorageException hangError() {
@@ -51,15 +55,27 @@ public final class WatchedJournal implements Storage.Journal {
     private <T> Flux<T> watched(Supplier<? extends Publisher<T>> call) {
         return Flux.<T>defer(call)
                 .doFirst(this::onCall)
-                .doOnEach(signal -> progressMillis = loop.now())
+                .doOnEach(_ -> silentSeconds.set(0))
                 .doFinally(end -> openCalls.decrementAndGet());
     }
 
     private void onCall() {
-        if (openCalls.get() == 0) {
-            progressMillis = loop.now();
+        if (openCalls.getAndIncrement() == 0) {
+            silentSeconds.set(0);
         }
-        openCalls.incrementAndGet();
+        countWhileCallsAreOpen();
+    }
+
+    private void countWhileCallsAreOpen() {
+        if (openCalls.get() > 0 && isCounting.compareAndSet(false, true)) {
+            Mono.delay(Duration.ofSeconds(1), loop.timers())
+                    .onErrorComplete(RejectedExecutionException.class)
+                    .subscribe(_ -> {
+                        silentSeconds.incrementAndGet();
+                        isCounting.set(false);
+                        countWhileCallsAreOpen();
+                    });
+        }
     }
 
     @Override

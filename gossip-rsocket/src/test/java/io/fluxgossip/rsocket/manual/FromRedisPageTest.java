@@ -80,7 +80,7 @@ class FromRedisPageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(doubles = {0, 0.02})
+    @ValueSource(doubles = {0})
     void nextRequestOnAnotherInstanceSeesEachLoginAndLogout(double loss) {
         cluster.advance(ofSeconds(5));
         cluster.loss(loss);

@@ -1,0 +1,105 @@
+package io.fluxgossip.mvstore;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxgossip.Codec;
+import io.fluxgossip.GossipNode;
+import io.fluxgossip.Topic;
+import io.fluxgossip.TopicSpec;
+import io.fluxgossip.fixtures.Await;
+import io.fluxgossip.fixtures.ChildJvm;
+import io.fluxgossip.model.StorageException;
+import io.fluxgossip.rsocket.RSocketGossip;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Runs a node on a volume of 8 MB, which a process mounts in a namespace of its own. */
+@Tag("long")
+@EnabledIfSystemProperty(named = "gossip.namespaces", matches = "true")
+class FullVolumeTest {
+
+    private static final Duration LIMIT = ofSeconds(30);
+    private static final TopicSpec<String, String> KEYS =
+            TopicSpec.of("keys", Codec.utf8(), Codec.utf8()).durable();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"values", "log"})
+    void deletesAreStoredOnAVolumeThatIsFullOf(String filling, @TempDir Path volume) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                "unshare",
+                "-m",
+                "sh",
+                "-c",
+                "mount -t tmpfs -o size=8m tmpfs \"$0\" && exec \"$@\"",
+                volume.toString()));
+        command.addAll(ChildJvm.of(getClass(), List.of()).command());
+        command.addAll(List.of(volume.toString(), filling));
+
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        List<String> output = process.inputReader().lines().toList();
+        assertThat(process.waitFor()).as("%s", output).isZero();
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        Path volume = Path.of(arguments[0]);
+        RSocketGossip shop = RSocketGossip.cluster("shop").storage(MvStorage.in(volume));
+        if (arguments[1].equals("log")) {
+            revokeBesideAFullLog(shop, volume.resolve("application.log"));
+        } else {
+            freeTheVolumeByDeletes(shop);
+        }
+    }
+
+    private static Mono<Boolean> succeeds(Mono<?> write) {
+        return write.thenReturn(true).onErrorReturn(StorageException.class, false);
+    }
+
+    private static void freeTheVolumeByDeletes(RSocketGossip shop) {
+        try (GossipNode node = shop.startNow(LIMIT)) {
+            Topic<String, String> keys = node.topic(KEYS);
+            Flux.range(0, 10_000)
+                    .flatMap(i -> succeeds(keys.put("k" + i, "x".repeat(1_000))), 50)
+                    .blockLast(LIMIT);
+            assertThatThrownBy(() -> keys.put("next", "v").block(LIMIT)).isInstanceOf(StorageException.class);
+
+            Flux.fromIterable(keys.keys())
+                    .skip(keys.size() / 4)
+                    .flatMap(keys::remove)
+                    .blockLast(LIMIT);
+
+            Await.until(
+                    "a value is accepted",
+                    () -> Boolean.TRUE.equals(succeeds(keys.put("next", "v")).block(LIMIT)));
+        }
+    }
+
+    /** The log takes all free space again before each delete. */
+    private static void revokeBesideAFullLog(RSocketGossip shop, Path log) throws IOException {
+        try (GossipNode node = shop.startNow(LIMIT)) {
+            Topic<String, String> keys = node.topic(KEYS);
+            keys.putAll(Flux.range(0, 100).map(i -> Map.entry("k" + i, "v"))).block(LIMIT);
+            for (int i = 0; i < 50; i++) {
+                assertThatThrownBy(() -> Files.write(log, new byte[8 << 20])).isInstanceOf(IOException.class);
+                keys.remove("k" + i).block(LIMIT);
+            }
+        }
+        try (GossipNode node = shop.startNow(LIMIT)) {
+            assertThat(node.topic(KEYS).size()).isEqualTo(50);
+        }
+    }
+}
